@@ -85,7 +85,7 @@ class FormatsTest {
    * Otherwise a cluster in the middle of an upgrade would store what its old release cannot read.
    */
   @ParameterizedTest
-  @CsvSource({"d1b5257, 1", "262c6f7, 2", "7d6f1294, 3"})
+  @CsvSource({"d1b5257, 1", "262c6f7, 2", "7d6f1294, 3", "67ff5257, 4"})
   void everyFieldThatWasAddedToStoredMessagesNamesTheFormatThatBroughtIt(String commit, int format)
       throws IOException {
     Set<String> released = released(commit, "field ");
@@ -108,7 +108,7 @@ class FormatsTest {
 
   /** Otherwise members of two releases would decide differently about one command. */
   @ParameterizedTest
-  @CsvSource({"d1b5257, 1", "262c6f7, 2", "7d6f1294, 3"})
+  @CsvSource({"d1b5257, 1", "262c6f7, 2", "7d6f1294, 3", "67ff5257, 4"})
   void everyValueThatWasAddedToStoredEnumsNamesTheFormatThatBroughtIt(String commit, int format)
       throws IOException {
     Set<String> released = released(commit, "value ");

@@ -143,7 +143,7 @@ class ProtocolTest {
             .forEach(line -> broken.add(list.getFileName() + ": " + line));
       }
     }
-    assertTrue(releases >= 3, "the list of d1b5257, 262c6f7 or 7d6f1294 is missing");
+    assertTrue(releases >= 4, "the list of d1b5257, 262c6f7, 7d6f1294 or 67ff5257 is missing");
     assertEquals(Set.of(), broken, "these lines were released and are no longer true");
   }
 

@@ -15,18 +15,20 @@ final class ClientSourcesTest {
   @TempDir private Path folder;
 
   @Test
-  void thePublicProtosAreSelfContainedAndCompatibleWithTheLastRelease() throws Exception {
+  void thePublicProtosAreSelfContainedAndCompatibleWithReleases3And4() throws Exception {
     ClientTools.writeProtos(folder);
     assertFalse(Files.exists(folder.resolve("protos/byssus/internal")));
     ClientTools.run(
         folder,
         """
         rules='{"version": "v2", "lint": {"use": ["BASIC"]}, "breaking": {"use": ["WIRE_JSON"]}}'
-        mkdir released
-        git -C "$ROOT" archive 7d6f1294:proto/src/main/protobuf | tar -x -C released
         cd protos
         buf lint --config "$rules"
-        buf breaking --config "$rules" --against ../released
+        for release in 7d6f1294 67ff5257; do
+          mkdir "../$release"
+          git -C "$ROOT" archive "$release:proto/src/main/protobuf" | tar -x -C "../$release"
+          buf breaking --config "$rules" --against "../$release"
+        done
         test -z "$(grep -rL 'option go_package' .)"
         """);
   }

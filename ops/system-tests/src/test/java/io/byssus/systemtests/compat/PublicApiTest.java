@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 /**
  * This build offers everything that the releases made public. Additions need no change here.
  *
- * <p>The lists are generated and never edited. To record those of a new release, run this command
- * and commit the two files that it writes:
+ * <p>The lists are generated and never edited. To record those of a new release, add a slow test
+ * for it, run this command and commit the two files that it writes:
  *
  * <pre>
  * mvn package -Dtest.selected=slow -pl ops/system-tests -am -Dtest=PublicApiTest \
@@ -66,19 +66,40 @@ final class PublicApiTest {
   }
 
   @Test
+  void everyListIsComparedWithItsReleasedBuild() throws Exception {
+    assertEquals(
+        Set.of("262c6f7", "7d6f1294", "67ff5257"),
+        Set.copyOf(PublicApi.releases()),
+        "each release needs a list, and a slow test in this class");
+  }
+
+  @Test
   @Tag("slow")
-  void theListsEqualWhatTheReleasedBuildsOffer() throws Exception {
-    String newRelease = System.getProperty("byssus.record");
-    if (newRelease != null) {
-      PublicApi.of(Build.released(newRelease)).recordAs(newRelease);
-      Files.write(recordedProtocol(newRelease), releasedProtocol(newRelease));
+  void theListsOfRelease2EqualWhatItsBuildOffers() throws Exception {
+    assertListsEqualBuild("262c6f7");
+  }
+
+  @Test
+  @Tag("slow")
+  void theListsOfRelease3EqualWhatItsBuildOffers() throws Exception {
+    assertListsEqualBuild("7d6f1294");
+  }
+
+  @Test
+  @Tag("slow")
+  void theListsOfRelease4EqualWhatItsBuildOffers() throws Exception {
+    assertListsEqualBuild("67ff5257");
+  }
+
+  private static void assertListsEqualBuild(String commit) throws Exception {
+    PublicApi released = PublicApi.of(Build.released(commit));
+    if (commit.equals(System.getProperty("byssus.record"))) {
+      released.recordAs(commit);
+      Files.write(recordedProtocol(commit), releasedProtocol(commit));
     }
-    for (String commit : PublicApi.releases()) {
-      assertIterableEquals(
-          PublicApi.of(Build.released(commit)).lines(), PublicApi.recorded(commit).lines(), commit);
-      assertIterableEquals(
-          releasedProtocol(commit), Files.readAllLines(recordedProtocol(commit)), commit);
-    }
+    assertIterableEquals(released.lines(), PublicApi.recorded(commit).lines(), commit);
+    assertIterableEquals(
+        releasedProtocol(commit), Files.readAllLines(recordedProtocol(commit)), commit);
   }
 
   /** The release's own {@code ProtocolTest} holds this file equal to its descriptors. */
