@@ -46,7 +46,7 @@ public final class Formats {
   public static final int CLIENT_HEADERS = 4;
 
   /** The highest format that this release reads, and writes once the cluster has reached it. */
-  public static final int HIGHEST = 4;
+  public static final int HIGHEST = 5;
 
   private Formats() {}
 
