@@ -20,6 +20,10 @@ import io.byssus.model.Formats;
 import io.byssus.systemtests.backup.ClusterOperator;
 import io.byssus.testkit.TestJvm;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -74,13 +78,13 @@ final class RollingUpgradeTest {
   }
 
   @Test
-  void nothingIsLostAndThereIsAWayBackUntilTheUpgradeIsFinished() throws Exception {
+  void nothingIsLostAndThereIsAWayBackUntilTheUpgradeFromRelease1IsFinished() throws Exception {
     Step none = (cluster, operator) -> {};
     run("d1b5257", Formats.FIRST, config -> config, none, none, none);
   }
 
   @Test
-  void backupsAndTrimmingBeginOnlyWhenTheUpgradeIsFinished() throws Exception {
+  void backupsAndTrimmingBeginOnlyWhenTheUpgradeFromRelease2IsFinished() throws Exception {
     run(
         "262c6f7",
         2,
@@ -91,30 +95,64 @@ final class RollingUpgradeTest {
   }
 
   @Test
-  void backupsAndTrimmingContinueDuringAnUpgrade(@TempDir Path store) throws Exception {
-    oneAtATime = true;
-    ownProcess = ownProcess.or(DOWNGRADED::contains);
-    run(
-        "7d6f1294",
-        3,
-        config ->
-            config
-                .withStore(Map.of("url", store.toUri().toString()))
-                .withBackups(BACKUP_PERIOD.multipliedBy(5), BACKUP_PERIOD),
-        (cluster, operator) -> operator.awaitHealthyBackups(),
-        RollingUpgradeTest::assertAServerRecoversFromTheStore,
-        (cluster, operator) -> operator.awaitHealthyBackups());
+  void backupsAndTrimmingContinueDuringAnUpgradeFromRelease3(@TempDir Path store) throws Exception {
+    runWithBackups("7d6f1294", 3, store, (cluster, operator) -> {});
+  }
+
+  @Test
+  void backupsAndIdempotencyKeysContinueDuringAnUpgradeFromRelease4(@TempDir Path store)
+      throws Exception {
+    runWithBackups("67ff5257", 4, store, (cluster, operator) -> assertIncrementCountsOnce(cluster));
   }
 
   @Test
   @Tag("faults")
-  void everyUpgradeAlsoHoldsUnderWritersThatNeverPause(@TempDir Path store) throws Exception {
+  void everyUpgradeAlsoHoldsUnderWritersThatNeverPause(@TempDir Path third, @TempDir Path fourth)
+      throws Exception {
     writePause = Duration.ZERO;
     ownProcess = node -> true;
     oneAtATime = true;
-    nothingIsLostAndThereIsAWayBackUntilTheUpgradeIsFinished();
-    backupsAndTrimmingContinueDuringAnUpgrade(store);
-    backupsAndTrimmingBeginOnlyWhenTheUpgradeIsFinished();
+    nothingIsLostAndThereIsAWayBackUntilTheUpgradeFromRelease1IsFinished();
+    backupsAndTrimmingContinueDuringAnUpgradeFromRelease3(third);
+    backupsAndIdempotencyKeysContinueDuringAnUpgradeFromRelease4(fourth);
+    backupsAndTrimmingBeginOnlyWhenTheUpgradeFromRelease2IsFinished();
+  }
+
+  /** Runs {@code check} under the release, and before and after the upgrade is finished. */
+  private void runWithBackups(String release, int format, Path store, Step check) throws Exception {
+    oneAtATime = true;
+    ownProcess = ownProcess.or(DOWNGRADED::contains);
+    Step healthy =
+        (cluster, operator) -> {
+          operator.awaitHealthyBackups();
+          check.run(cluster, operator);
+        };
+    run(
+        release,
+        format,
+        config ->
+            config
+                .withStore(Map.of("url", store.toUri().toString()))
+                .withBackups(BACKUP_PERIOD.multipliedBy(5), BACKUP_PERIOD),
+        healthy,
+        (cluster, operator) -> {
+          assertAServerRecoversFromTheStore(cluster, operator);
+          check.run(cluster, operator);
+        },
+        healthy);
+  }
+
+  /** Every call sends the same increment with the same idempotency key. */
+  private static void assertIncrementCountsOnce(TestCluster cluster) throws Exception {
+    String url = cluster.processes().httpUrl("dispatcher-1");
+    HttpRequest increment =
+        HttpRequest.newBuilder(URI.create(url + "/v1/namespaces/counted/records/once?increment=5"))
+            .header("Idempotency-Key", "once")
+            .timeout(LIMIT)
+            .POST(HttpRequest.BodyPublishers.noBody())
+            .build();
+    HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    assertEquals("5", http.send(increment, HttpResponse.BodyHandlers.ofString()).body().strip());
   }
 
   private static void assertAServerRecoversFromTheStore(

@@ -24,14 +24,14 @@ import io.byssus.testkit.TestJvm;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A release runs a definition of every kind and is killed. This build continues on the same data
@@ -72,9 +72,25 @@ final class DefinitionsUpgradeTest {
   private ByssusClient client;
   private Workload workload;
 
-  @ParameterizedTest
-  @ValueSource(strings = {"262c6f7", "7d6f1294"})
-  void everyKindOfDefinitionContinuesAfterAnUpgrade(String release) throws Exception {
+  /** Present if the release has the definitions of format 4. */
+  private Optional<GraphWorkload> graph = Optional.empty();
+
+  @Test
+  void everyKindOfDefinitionContinuesAfterAnUpgradeFromRelease2() throws Exception {
+    run("262c6f7", 2);
+  }
+
+  @Test
+  void everyKindOfDefinitionContinuesAfterAnUpgradeFromRelease3() throws Exception {
+    run("7d6f1294", 3);
+  }
+
+  @Test
+  void everyKindOfDefinitionContinuesAfterAnUpgradeFromRelease4() throws Exception {
+    run("67ff5257", 4);
+  }
+
+  private void run(String release, int format) throws Exception {
     String released = ReleasedBuild.classPath(release);
     TestCluster.with(
         "definitions-upgrade",
@@ -89,8 +105,13 @@ final class DefinitionsUpgradeTest {
               Workload running = new Workload(cluster, opened)) {
             client = opened;
             workload = running;
+            if (format >= GraphWorkload.FORMAT) {
+              graph = Optional.of(new GraphWorkload(cluster, client, workload));
+            }
             runRelease(release, released);
-            upgradeAndCompare();
+            upgradeAndCompare(format);
+          } finally {
+            graph.ifPresent(GraphWorkload::close);
           }
         });
   }
@@ -102,7 +123,8 @@ final class DefinitionsUpgradeTest {
         "CREATE TABLE shop.orders (id BIGINT PRIMARY KEY, customer_id INT, total DECIMAL(10,2))",
         "INSERT INTO shop.customers VALUES (1, 'Zoë'), (2, 'Max')",
         "INSERT INTO shop.orders VALUES (10, 1, 1.50), (20, 2, 20), (30, 2, NULL)");
-    client.definitions().apply(workload.definitions());
+    graph.ifPresent(GraphWorkload::createTable);
+    client.definitions().apply(definitions());
     assertEquals(
         releasedKinds(release),
         client.definitions().list().stream()
@@ -131,6 +153,7 @@ final class DefinitionsUpgradeTest {
     awaitRecords("chained", openSession("ann", 2), openSession("bob", 1), openSession("eve", 1));
     awaitRecords("fans", "bob/", "eve/");
     awaitRecords("fans-members", "bob/", "eve/");
+    advanceGraph();
 
     MergeQueueClient queue = client.mergeQueue(Workload.QUEUE);
     // A released worker exits if no replayer runs the queue yet.
@@ -145,9 +168,9 @@ final class DefinitionsUpgradeTest {
     awaitDefinitionsRunning();
   }
 
-  private void upgradeAndCompare() throws Exception {
+  private void upgradeAndCompare(int format) throws Exception {
     Set<String> identities = ClusterSnapshot.identities(cluster, client);
-    Set<String> records = ClusterSnapshot.records(client, NAMESPACES);
+    Set<String> records = records();
     Set<String> metrics = ClusterSnapshot.metrics(cluster);
     QueueStatus queue = client.mergeQueue(Workload.QUEUE).status();
 
@@ -161,22 +184,27 @@ final class DefinitionsUpgradeTest {
     processes.awaitReady(TIMEOUT);
     awaitDefinitionsRunning();
 
-    assertSameLines("records", records, ClusterSnapshot.records(client, NAMESPACES));
+    assertSameLines("records", records, records());
     assertEquals(QUOTA, client.admin().quotaUsage("plain").quota());
     await("the queue is restored", () -> assertSameQueue(queue));
+    if (graph.isPresent()) {
+      // The features of format 4 remain available before the upgrade is finished.
+      assertDefinitionsUnchanged();
+      advanceGraph();
+    }
+    assertEquals(format, client.admin().describeCluster().format());
     await(
         "the upgrade finishes",
         () -> assertEquals(Formats.HIGHEST, client.admin().finishUpgrade()));
-    for (AppliedDefinition applied : client.definitions().apply(workload.definitions())) {
-      assertEquals(DefinitionChange.UNCHANGED, applied.change(), applied.definition().kind());
-    }
+    assertDefinitionsUnchanged();
 
-    newInputFlows();
+    advanceGraph();
+    newInputFlows(format);
     awaitVerificationSince(killed);
     awaitDefinitionsRunning();
 
     // A result that is computed again gets a new version, so this also finds a replay of old input.
-    Set<String> recordsNow = ClusterSnapshot.records(client, NAMESPACES);
+    Set<String> recordsNow = records();
     Set<String> identitiesNow =
         Sets.filter(
             ClusterSnapshot.identities(cluster, client),
@@ -188,7 +216,33 @@ final class DefinitionsUpgradeTest {
         () -> assertSameLines("metrics", metrics, Sets.intersection(metricsNow, metrics)));
   }
 
-  private void newInputFlows() throws Exception {
+  private String definitions() {
+    return graph.map(GraphWorkload::definitions).orElse("") + workload.definitions();
+  }
+
+  private Set<String> records() {
+    return Sets.union(
+        ClusterSnapshot.records(client, NAMESPACES),
+        graph.map(GraphWorkload::records).orElse(Set.of()));
+  }
+
+  private void assertDefinitionsUnchanged() {
+    for (AppliedDefinition applied : client.definitions().apply(definitions())) {
+      assertEquals(DefinitionChange.UNCHANGED, applied.change(), applied.definition().kind());
+    }
+  }
+
+  private void advanceGraph() {
+    if (graph.isPresent()) {
+      // A webhook sends only the changes after it begins to serve.
+      awaitDefinitionsRunning();
+      await("the graph has its earlier results", graph.get()::assertResults);
+      graph.get().advance();
+      await("the graph follows its inputs", graph.get()::assertResults);
+    }
+  }
+
+  private void newInputFlows(int format) throws Exception {
     workload.sql(
         "UPDATE shop.customers SET name = 'Renée' WHERE id = 1",
         "DELETE FROM shop.orders WHERE id = 20",
@@ -214,10 +268,11 @@ final class DefinitionsUpgradeTest {
     awaitRecords("visits", openSession("ann", 3), openSession("bob", 2), openSession("eve", 1));
     awaitRecords("chained", openSession("ann", 3), openSession("bob", 2), openSession("eve", 1));
     await(
-        "a rebuild is recommended for the definition that reads a signal",
+        "a rebuild of the definition that reads a signal is recommended only below format 4",
         () -> {
           String chained = client.definitions().get("Session", "chained").toString();
-          assertTrue(chained.contains("started before the cluster had format 4"), chained);
+          assertEquals(
+              format < 4, chained.contains("started before the cluster had format 4"), chained);
         });
     awaitRecords("fans", "ann/", "bob/", "eve/");
     awaitRecords("fans-members", "ann/", "eve/");

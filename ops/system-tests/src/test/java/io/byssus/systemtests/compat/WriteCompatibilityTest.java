@@ -14,8 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 
 /** The released SDK writes through this dispatcher, and this SDK through the released one. */
 @Tag("slow")
@@ -27,9 +26,22 @@ final class WriteCompatibilityTest {
   private static final String NAMESPACE_LINE =
       "> [true, false, true, INVALID_REQUEST, 2200, 101, 99, batch, false, false]";
 
-  @ParameterizedTest
-  @ValueSource(strings = {"262c6f7", "7d6f1294"})
-  void writesHaveTheSameResultsAcrossReleases(String release) throws Exception {
+  @Test
+  void writesHaveTheSameResultsWithRelease2() throws Exception {
+    assertSameResults("262c6f7");
+  }
+
+  @Test
+  void writesHaveTheSameResultsWithRelease3() throws Exception {
+    assertSameResults("7d6f1294");
+  }
+
+  @Test
+  void writesHaveTheSameResultsWithRelease4() throws Exception {
+    assertSameResults("67ff5257");
+  }
+
+  private static void assertSameResults(String release) throws Exception {
     String released = ReleasedBuild.classPath(release);
     TestCluster.with(
         "write-compatibility",
