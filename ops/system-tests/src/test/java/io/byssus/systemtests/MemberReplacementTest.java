@@ -37,8 +37,6 @@ import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replaces every member of the control plane while clients write and create namespaces. */
 final class MemberReplacementTest {
@@ -91,10 +89,19 @@ final class MemberReplacementTest {
         });
   }
 
-  @ParameterizedTest
+  @Test
   @Tag("slow")
-  @ValueSource(strings = {"d1b5257", "262c6f7"})
-  void aGroupFoundedByAReleaseBecomesChangeable(String release) throws Exception {
+  void aGroupFoundedByRelease1BecomesChangeable() throws Exception {
+    upgradeAndReplaceALostMember("d1b5257");
+  }
+
+  @Test
+  @Tag("slow")
+  void aGroupFoundedByRelease2BecomesChangeable() throws Exception {
+    upgradeAndReplaceALostMember("262c6f7");
+  }
+
+  private void upgradeAndReplaceALostMember(String release) throws Exception {
     String released = ReleasedBuild.classPath(release);
     TestCluster.with(
         "released-members",
