@@ -136,16 +136,17 @@ final class ReplaceSurvivesTest {
   private void replaceUnderReleasedReaders() throws Exception {
     try (ChildProcess first = releasedReader("d1b5257");
         ChildProcess second = releasedReader("262c6f7");
-        ChildProcess third = releasedReader("7d6f1294")) {
+        ChildProcess third = releasedReader("7d6f1294");
+        ChildProcess fourth = releasedReader("67ff5257")) {
       for (String next : List.of("second", "third", "fourth")) {
-        awaitSeenBy(first, second, third);
+        awaitSeenBy(first, second, third, fourth);
         replace(next);
       }
-      awaitSeenBy(first, second, third);
+      awaitSeenBy(first, second, third, fourth);
       client.loads().rollBack(NAMESPACE);
       value = "third";
       assertEquals(List.of("saw third"), List.copyOf(readOnce()));
-      for (ChildProcess reader : List.of(first, second, third)) {
+      for (ChildProcess reader : List.of(first, second, third, fourth)) {
         String output = Files.readString(reader.log());
         System.out.println(reader.name() + ": " + output.lines().toList());
         assertFalse(output.contains("WRONG"), output);
