@@ -1,10 +1,12 @@
 package io.byssus.sinks.delivery;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.byssus.testkit.RandomRuns;
 import java.time.Duration;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +23,19 @@ class DeliveryModelTest {
   void everyChangeIsNotifiedOnceAndInOrder() {
     RandomRuns.of("notifying webhook", 200, BUDGET, 50_000)
         .run(seed -> new NotifyingModel(seed.value(), DeliveryRule.NONE).run());
+  }
+
+  /** The seeds are fixed, because a small random sample would sometimes exceed the limit. */
+  @Test
+  void theDocumentedGapsExcuseAtMostOneKeyIn500() {
+    int runs = 1_000;
+    int keys = runs * ModelTable.KEYS;
+    int excused =
+        IntStream.range(0, runs)
+            .map(seed -> new NotifyingModel(seed, DeliveryRule.NONE).run())
+            .sum();
+    System.out.println(excused + " of " + keys + " keys are excused");
+    assertTrue(excused <= keys / 500, excused + " of " + keys + " keys");
   }
 
   @Test

@@ -4,9 +4,11 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
@@ -22,7 +24,7 @@ final class ModelTable {
   final Row[] rows = new Row[KEYS];
   final List<Row> changes = new ArrayList<>();
   final List<Generation> generations = new ArrayList<>();
-  final boolean skipsStates;
+  private final boolean skipsStates;
   private final Random random;
   private final DeliveryRule off;
 
@@ -36,7 +38,11 @@ final class ModelTable {
     int shape;
     int read = changes.size();
     boolean stopped;
-    private final Row[] last = rows.clone();
+    final Row[] last = rows.clone();
+
+    /** The states that it has read past without tracking them. */
+    final Set<Row> skipped = new HashSet<>();
+
     private final ByteString[] bodies = new ByteString[KEYS];
 
     /** By key and the number of its changes: the last version that left the body equal. */
@@ -128,6 +134,11 @@ final class ModelTable {
     changes.add(rows[old.key()]);
   }
 
+  /** The changes of a key, without the first changes of the table. */
+  List<Row> changesOf(int key, int skip) {
+    return changes.stream().skip(skip).filter(row -> row.key() == key).toList();
+  }
+
   /** Lets one generation read on. */
   void advance() {
     Generation generation = any();
@@ -135,6 +146,8 @@ final class ModelTable {
     int end = Math.min(changes.size(), generation.read + count);
     Map<Integer, Row> latest = new TreeMap<>();
     changes.subList(generation.read, end).forEach(row -> latest.put(row.key(), row));
+    generation.skipped.addAll(changes.subList(generation.read, end));
+    latest.values().forEach(generation.skipped::remove);
     generation.read = end;
     latest.values().forEach(row -> generation.track(row, false));
   }

@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
-import java.util.stream.IntStream;
 
 /** One run of a notifying sink through rebuilds, switches, rollbacks, kills and dead letters. */
 final class NotifyingModel {
@@ -52,8 +51,10 @@ final class NotifyingModel {
   /** Keys with a dead letter, or a handover without the old tracker: states may repeat. */
   private final Set<Integer> repeatable = new HashSet<>();
 
-  /** Keys that changed three times during a handover, or are in no output: the documented gaps. */
-  private final Set<Integer> excused = new HashSet<>();
+  private final DocumentedGaps gaps;
+
+  /** URLs that a sender of another URL has succeeded. */
+  private final Set<String> formerUrls = new HashSet<>();
 
   /** Partitions whose handover to one URL was finished by the sender of the other. */
   private final Set<Integer> diverted = new HashSet<>();
@@ -64,13 +65,15 @@ final class NotifyingModel {
     this.random = new Random(new Random(seed).nextLong());
     this.off = off;
     this.table = new ModelTable(random, off);
+    this.gaps = new DocumentedGaps(table);
     this.replay = random.nextInt(5) == 0;
     this.moves = replay && seed % 2 == 0;
     this.serving = table.build(0);
     serving.loadEnds.forEach(end -> cursors.add(Cursor.notifying(0, end, replay, nowMs)));
   }
 
-  void run() {
+  /** Returns the number of keys that the receiver lacks because of a documented gap. */
+  int run() {
     restart();
     int pace = List.of(4, 20, 80).get(random.nextInt(3));
     double kills = List.of(0.0, 0.1, 0.3).get(random.nextInt(3));
@@ -88,7 +91,7 @@ final class NotifyingModel {
       replayLetters();
     }
     settle();
-    check();
+    return check();
   }
 
   private void act(boolean rejects) {
@@ -130,6 +133,9 @@ final class NotifyingModel {
   }
 
   private void restart() {
+    if (sender != null && !url(sender.settings.generation()).equals(url(serving.number))) {
+      formerUrls.add(url(sender.settings.generation()));
+    }
     if (sender != null && random.nextBoolean()) {
       sender.zombie = true;
       zombies.add(sender);
@@ -222,26 +228,13 @@ final class NotifyingModel {
     }
 
     private void relax(int key) {
-      long flips = table.changes.stream().skip(lagging).filter(row -> row.key() == key).count();
-      if (flips > 0) {
+      if (!table.changesOf(key, lagging).isEmpty()) {
         unsettled.add(key);
       }
-      if (flips >= 3 && table.skipsStates) {
-        excused.add(key);
-      }
-      if (from.stopped) {
+      if (planner.abandoned()) {
         repeatable.add(key);
-        // A row can also return to its state in the first load without the new tracker noticing.
-        boolean inFirstLoad =
-            table.changes.stream()
-                .skip(from.read)
-                .anyMatch(
-                    row ->
-                        row.equals(to.atBuild[key]) || (row.key() == key && to.hasOnlyLoaded(key)));
-        if (inFirstLoad || (flips >= 2 && table.skipsStates)) {
-          excused.add(key);
-        }
       }
+      gaps.handedOver(key, from, to, lagging, planner.abandoned());
     }
 
     private Cursor weakened(Cursor cursor, Cursor planned) {
@@ -347,23 +340,28 @@ final class NotifyingModel {
         "a change is notified again");
   }
 
-  private void check() {
-    Map<Integer, Received> received = receivers.get(url(serving.number));
-    IntStream.range(0, KEYS)
-        .forEach(
-            key -> {
-              String expected = serving.body(table.rows[key]).toStringUtf8();
-              Optional<String> last =
-                  Optional.ofNullable(received.get(key)).map(it -> it.body().toStringUtf8());
-              if (replay) {
-                // A URL that is used again may keep a row whose deletion is in neither output.
-                boolean gap = diverted.contains(key % PARTITIONS) || (moves && expected.isEmpty());
-                assertTrue(
-                    gap || expected.equals(last.orElse("")), "the receiver differs from the table");
-              } else if (!excused.contains(key)) {
-                assertEquals(value(expected), value(last.orElse("0:0")), "a change is never sent");
-              }
-            });
+  private int check() {
+    String url = url(serving.number);
+    int excused = 0;
+    for (int key = 0; key < KEYS; key++) {
+      String expected = serving.body(table.rows[key]).toStringUtf8();
+      Optional<Received> last = Optional.ofNullable(receivers.get(url).get(key));
+      String body = last.map(it -> it.body().toStringUtf8()).orElse(replay ? "" : "0:0");
+      if (replay && !expected.equals(body)) {
+        // A URL that is used again may keep a row whose deletion is in neither output.
+        boolean missedDeletion = formerUrls.contains(url) && expected.isEmpty();
+        assertTrue(
+            missedDeletion || diverted.contains(key % PARTITIONS),
+            "the receiver differs from the table");
+        excused++;
+      } else if (!value(expected).equals(value(body))) {
+        assertTrue(
+            gaps.excuses(table.rows[key], last.map(Received::version).orElse(0L)),
+            "a change is never sent");
+        excused++;
+      }
+    }
+    return excused;
   }
 
   private static String value(String body) {
