@@ -10,6 +10,7 @@ import io.byssus.client.admin.ShardDescription;
 import io.byssus.client.operations.OperationDescription;
 import io.byssus.client.operations.OperationState;
 import io.byssus.cluster.NodeRole;
+import io.byssus.systemtests.Replicas;
 import io.byssus.systemtests.TestCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,7 +39,7 @@ final class MovesUnderLoadTest {
           cluster.createNamespace("moving");
           try (ByssusClient client = cluster.client().build();
               SteadyCalls calls = new SteadyCalls(client, "moving")) {
-            Awaitility.await("every key is written").atMost(LIMIT).until(calls::wroteEveryKey);
+            calls.start();
             SteadyCalls.Times before = calls.times();
             int moves = moveEveryShard(client);
             assertEquals(
@@ -49,6 +50,7 @@ final class MovesUnderLoadTest {
                 .atMost(LIMIT)
                 .until(() -> holders(client, "server-2").isEmpty() && allCaughtUp(client));
             SteadyCalls.Times during = calls.times();
+            calls.stopAndCompare();
             System.out.printf(
                 "rebalance under load: moves=%d failed=%d lost=%d p99-ratio=%.1f"
                     + " calls=%d longest=%.0f ms p99=%.1f ms before=%.1f ms%n",
@@ -62,6 +64,7 @@ final class MovesUnderLoadTest {
                 before.p99());
             assertEquals(List.of(), calls.failed());
             assertEquals(List.of(), calls.lost());
+            assertEquals(SteadyCalls.RECORDS, Replicas.assertEqual(cluster));
           }
         });
   }
