@@ -18,9 +18,9 @@ import java.nio.file.Path;
 import java.util.Arrays;
 
 /**
- * Runs {@code byssus} commands for the script {@code manual/byssus} and the tests of the demos,
- * which saves a JVM start per command. It is a process of its own because commands depend on the
- * working directory and the environment. It ends when its standard input closes.
+ * Runs {@code byssus} commands for the script {@code manual/byssus}, which saves a JVM start per
+ * command. It is a process of its own because commands depend on the working directory and the
+ * environment. It ends when its standard input closes.
  *
  * <p>A request is a line with a directory that holds the files {@code arguments} and {@code in}.
  * The response is a line with the exit code, after {@code out} and {@code err} are written there.
