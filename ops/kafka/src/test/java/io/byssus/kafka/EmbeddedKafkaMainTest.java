@@ -18,8 +18,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 @Tag("slow")
+@Isolated("asserts that the broker exits promptly")
 class EmbeddedKafkaMainTest {
   @TempDir Path dir;
   private final List<Process> children = new ArrayList<>();
@@ -60,7 +62,7 @@ class EmbeddedKafkaMainTest {
   private static void assertEndsWithItsStandardInput(Process child, String address)
       throws Exception {
     child.getOutputStream().close();
-    assertTrue(child.waitFor(1, TimeUnit.MINUTES), "still running after its input ended");
+    assertTrue(child.waitFor(5, TimeUnit.SECONDS), "still running 5 s after its input ended");
     assertEquals(0, child.exitValue());
     assertThrows(IOException.class, () -> connect(address).close());
   }
@@ -71,7 +73,7 @@ class EmbeddedKafkaMainTest {
     ready(child);
     assertASecondProcessIsRefused();
     child.destroy();
-    assertTrue(child.waitFor(1, TimeUnit.MINUTES), "still running after SIGTERM");
+    assertTrue(child.waitFor(10, TimeUnit.SECONDS), "still running 10 s after SIGTERM");
     // 128 + SIGTERM: the JVM's own code after its shutdown hooks have run.
     assertEquals(143, child.exitValue());
     EmbeddedKafka.start(dir).close();

@@ -25,8 +25,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 @Tag("slow")
+@Isolated("asserts how soon an expired record disappears")
 class TickLoopTest {
   private static final Lifetime FOREVER =
       Lifetime.newBuilder().setUnending(Unending.getDefaultInstance()).build();
@@ -66,36 +68,23 @@ class TickLoopTest {
 
   @Test
   void aRecordIsInvisibleWithinTwoSecondsOfBeingDueWhereNobodyWrites() {
-    // A busy machine may be late now and then, but not always.
-    Awaitility.await()
-        .pollInterval(Duration.ofMillis(1))
-        .atMost(Duration.ofSeconds(60))
-        .until(() -> millisVisibleAfterDue() <= 2_000);
+    // The first write and read load classes and open connections, which can outlast the TTL.
+    assertTrue(get(NAMESPACE, "stays", put(NAMESPACE, "stays", FOREVER)).hasRecord());
     double ticks = shard.marks("tick");
-    Awaitility.await()
-        .pollDelay(Duration.ofMillis(1_200))
-        .until(() -> shard.marks("tick") == ticks);
-  }
-
-  private static long millisVisibleAfterDue() {
-    double ticks = shard.marks("tick");
-    long began = System.currentTimeMillis();
     long position = put(NAMESPACE, "due", Lifetime.newBuilder().setTtlMs(1_500).build());
     GetResponse before = get(NAMESPACE, "due", position);
-    if (!before.hasRecord()) {
-      assertTrue(System.currentTimeMillis() - began >= 1_500, "gone before its TTL ended");
-      // The first read was too late for a measurement.
-      return Long.MAX_VALUE;
-    }
+    assertTrue(before.hasRecord());
     Awaitility.await()
         .pollInterval(Duration.ofMillis(20))
         .atMost(Duration.ofSeconds(30))
         .until(() -> !get(NAMESPACE, "due", position).hasRecord());
     long late = System.currentTimeMillis() - before.getRecord().getExpiresMs();
-    assertTrue(late >= 0, "gone " + -late + " ms early");
+    assertTrue(late >= 0 && late <= 2_000, "gone " + late + " ms after it was due");
     double issued = shard.marks("tick") - ticks;
     assertTrue(issued >= 1 && issued <= 1 + late / 1_000.0, issued + " ticks in " + late + " ms");
-    return late;
+    Awaitility.await()
+        .pollDelay(Duration.ofMillis(1_200))
+        .until(() -> shard.marks("tick") == ticks + issued);
   }
 
   @Test
