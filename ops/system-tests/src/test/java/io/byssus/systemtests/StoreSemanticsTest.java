@@ -55,7 +55,9 @@ final class StoreSemanticsTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final int ROUNDS = 4;
   private static final int STREAMED = 2_000;
-  private static final Duration GRACE = Duration.ofSeconds(2);
+
+  /** Long enough for a busy machine to undelete a namespace. */
+  private static final Duration GRACE = Duration.ofSeconds(12);
 
   @RegisterExtension static final TestClusterExtension SHARED = TestClusterExtension.shared();
 
@@ -73,7 +75,6 @@ final class StoreSemanticsTest {
 
   @Test
   void aNamespaceIsChangedDeletedAndUndeleted() {
-    // The other cluster's grace period can end before a busy machine undeletes the namespace.
     TestCluster cluster = SHARED.cluster();
     try (ByssusClient client = cluster.client().build()) {
       NamespaceDescription created = client.admin().createNamespace(NamespaceSettings.of("life"));
@@ -87,30 +88,38 @@ final class StoreSemanticsTest {
               .updateNamespace(NamespaceSettings.of("life").withDefaultTtl(Duration.ofHours(1)));
       assertEquals(created.rulesVersion() + 1, updated.rulesVersion());
 
-      client.admin().deleteNamespace("life");
-      awaitUnknown(namespace);
-      client.admin().undeleteNamespace("life");
-      Awaitility.await("it is back")
-          .atMost(LIMIT)
-          .until(() -> value(namespace, Key.of("p7")).equals(Optional.of("kept")));
+      deleteAndUndelete(client, namespace);
     }
+  }
+
+  private static void deleteAndUndelete(ByssusClient client, Namespace namespace) {
+    client.admin().deleteNamespace("life");
+    awaitUnknown(namespace);
+    client.admin().undeleteNamespace("life");
+    Awaitility.await("it is back")
+        .atMost(LIMIT)
+        .until(() -> value(namespace, Key.of("p7")).equals(Optional.of("kept")));
   }
 
   @Test
   @Tag("slow")
-  void aDeletedNamespaceIsDroppedWithAllItsRecords() {
+  void anUndeletedNamespaceThatIsDeletedAgainIsDroppedWithAllItsRecords() {
     TestCluster cluster = OWN.cluster();
     try (ByssusClient client = cluster.client().build()) {
       NamespaceDescription created = client.admin().createNamespace(NamespaceSettings.of("life"));
       WriteOptions applied = WriteOptions.defaults().withAcknowledgement(Acknowledgement.APPLIED);
+      Namespace namespace = client.namespace("life");
       for (int i = 0; i < 20; i++) {
-        client.namespace("life").put(Key.of("p" + i), "dropped", applied);
+        namespace.put(Key.of("p" + i), "kept", applied);
       }
-      assertTrue(Replicas.recordsOf(cluster, created.id()) > 0);
+      deleteAndUndelete(client, namespace);
 
       client.admin().deleteNamespace("life");
+      awaitUnknown(namespace);
+      assertTrue(Replicas.recordsOf(cluster, created.id()) > 0);
       Awaitility.await("nothing of it is left on any replica")
           .atMost(LIMIT)
+          .pollInterval(Duration.ofSeconds(1))
           .until(() -> Replicas.recordsOf(cluster, created.id()) == 0);
       assertThrows(
           NamespaceNotFoundException.class, () -> client.admin().undeleteNamespace("life"));
