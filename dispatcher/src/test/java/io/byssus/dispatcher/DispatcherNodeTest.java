@@ -187,7 +187,7 @@ class DispatcherNodeTest {
         TestCluster.failure(() -> kv(node).get(TestCluster.getRequest("p", "s"))).code());
     wal.release();
     await()
-        .ignoreExceptions()
+        .ignoreExceptionsMatching(TestCluster.errors(ErrorCode.OVERLOADED))
         .until(() -> kv(node).get(TestCluster.getRequest("p", "s0")).hasRecord());
   }
 

@@ -92,7 +92,7 @@ class MultiGetTest {
     // Asked again where this machine is so busy that the caller's clock rings first.
     MultiGetResponse answer =
         await()
-            .ignoreExceptions()
+            .ignoreExceptionsMatching(TestCluster.errors(ErrorCode.DEADLINE_PASSED))
             .until(
                 () -> cluster.kv(Duration.ofMillis(800)).multiGet(request().build()),
                 response -> true);

@@ -190,7 +190,7 @@ class NamespaceTest {
             .build();
     List<ScanResponse> first = new ArrayList<>();
     await()
-        .ignoreExceptions()
+        .ignoreExceptionsMatching(TestCluster.errors(ErrorCode.NAMESPACE_NOT_FOUND))
         .until(
             () -> {
               first.clear();
@@ -263,7 +263,9 @@ class NamespaceTest {
     }
 
     record(other, "films");
-    await().ignoreExceptions().until(() -> cluster.kv().scan(next).next().getRecordsCount() == 1);
+    await()
+        .ignoreExceptionsMatching(TestCluster.errors(ErrorCode.INVALID_REQUEST))
+        .until(() -> cluster.kv().scan(next).next().getRecordsCount() == 1);
   }
 
   private void record(NamespaceEntry entry, String formerName) {
@@ -273,7 +275,9 @@ class NamespaceTest {
 
   private void awaitName(String name) {
     ResolveRequest request = ResolveRequest.newBuilder().setNamespace(name).build();
-    await().ignoreExceptions().until(() -> cluster.kv().resolve(request).getNamespaceId() != 0);
+    await()
+        .ignoreExceptionsMatching(TestCluster.errors(ErrorCode.NAMESPACE_NOT_FOUND))
+        .until(() -> cluster.kv().resolve(request).getNamespaceId() != 0);
   }
 
   private static ReadOptions id(NamespaceEntry namespace) {

@@ -48,6 +48,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
@@ -276,6 +277,11 @@ public final class TestCluster implements AutoCloseable {
   static ByssusException failure(Executable call) {
     return GrpcErrors.fromGrpc(
         Assertions.assertThrows(StatusRuntimeException.class, call), ErrorCode.NO_REPLICA);
+  }
+
+  /** Matches the failures of calls that have one of the codes. */
+  static Predicate<Throwable> errors(ErrorCode... codes) {
+    return e -> List.of(codes).contains(GrpcErrors.fromGrpc(e, ErrorCode.NO_REPLICA).code());
   }
 
   /** The error with which a call fails that is given so long. */

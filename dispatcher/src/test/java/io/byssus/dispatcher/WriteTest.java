@@ -312,7 +312,9 @@ class WriteTest {
             });
     // Old, but nothing to fetch: Kafka is away, and the log will say so itself.
     cluster.server(2).reports().standAs(ReplicaState.CATCHING_UP, 90_000, 0);
-    await().ignoreExceptions().until(() -> cluster.put("de", "b", "").getPosition() != 0);
+    await()
+        .ignoreExceptionsMatching(TestCluster.errors(ErrorCode.SHARD_LAGGING))
+        .until(() -> cluster.put("de", "b", "").getPosition() != 0);
     await().until(() -> cluster.controlPlane.shardProblems.isEmpty());
   }
 

@@ -46,7 +46,9 @@ class WrongClocksTest {
   private WriteResponse putWithin(Duration limit) {
     return await()
         .atMost(limit)
-        .ignoreExceptions()
+        .ignoreExceptionsMatching(
+            TestCluster.errors(
+                ErrorCode.LOG_UNAVAILABLE, ErrorCode.WRITE_EXPIRED, ErrorCode.INDETERMINATE))
         .until(() -> cluster.put("de", "berlin", "1"), written -> written.getPosition() != 0);
   }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.FileNotFoundException;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
@@ -19,8 +20,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntFunction;
+import org.apache.iceberg.exceptions.NotFoundException;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.spark.sql.Row;
+import org.apache.spark.sql.catalyst.analysis.NoSuchTableException;
 import org.apache.spark.sql.streaming.StreamingQueryException;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -71,6 +74,14 @@ class HourlyIngestTest {
   }
 
   /** The events of each hour, as 12=900 13=17. */
+  /** The job has not created a table yet, or has just expired the snapshot that was being read. */
+  private static boolean isAbsent(Throwable failure) {
+    return failure instanceof NoSuchTableException
+        || failure instanceof NotFoundException
+        || failure instanceof FileNotFoundException
+        || (failure.getCause() != null && isAbsent(failure.getCause()));
+  }
+
   static String hours(String table) {
     StringBuilder hours = new StringBuilder();
     for (Row row :
@@ -280,7 +291,7 @@ class HourlyIngestTest {
             .atMost(Duration.ofMinutes(3))
             .pollInterval(Duration.ofSeconds(1))
             .failFast(() -> job.isDone() && job.get())
-            .ignoreExceptions();
+            .ignoreExceptionsMatching(HourlyIngestTest::isAbsent);
     send("live.a", 0, 10, HourlyIngestTest::event);
     thread.start();
     try {

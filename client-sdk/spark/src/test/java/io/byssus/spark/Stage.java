@@ -26,6 +26,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.spark.sql.SparkSession;
 import org.awaitility.Awaitility;
@@ -106,7 +107,7 @@ public final class Stage {
               .collect(Collectors.toMap(one -> one, one -> OffsetSpec.latest()));
       Awaitility.await()
           .atMost(Duration.ofSeconds(30))
-          .ignoreExceptions()
+          .ignoreExceptionsMatching(e -> e.getCause() instanceof RetriableException)
           .until(() -> admin.client().listOffsets(ends).all().get().size() == partitions);
     }
   }

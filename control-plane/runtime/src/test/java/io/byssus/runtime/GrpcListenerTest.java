@@ -36,6 +36,7 @@ import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.reflection.v1.ServerReflectionResponse;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
+import io.micrometer.core.instrument.search.MeterNotFoundException;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.time.Duration;
@@ -228,7 +229,8 @@ class GrpcListenerTest {
     service.gate("gated").open();
     stuck.get(10, TimeUnit.SECONDS);
     Awaitility.await()
-        .ignoreExceptions()
+        .ignoreExceptionsMatching(
+            e -> Status.fromThrowable(e).getCode() == Status.Code.RESOURCE_EXHAUSTED)
         .until(() -> KvServiceGrpc.newBlockingStub(channel).get(get("ok")) != null);
   }
 
@@ -263,7 +265,7 @@ class GrpcListenerTest {
     var latency = registry.get("byssus.grpc.latency").tag("method", method);
     Awaitility.await()
         .pollDelay(Duration.ZERO)
-        .ignoreExceptions()
+        .ignoreException(MeterNotFoundException.class)
         .until(() -> latency.timer().count() == 3);
     assertEquals(0, listener.openCalls());
   }

@@ -15,6 +15,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.awaitility.Awaitility;
@@ -35,7 +36,7 @@ record Topic(String bootstrapServers, String name) {
               .collect(toMap(p -> p, p -> OffsetSpec.latest()));
       Awaitility.await()
           .atMost(LIMIT)
-          .ignoreExceptions()
+          .ignoreExceptionsMatching(e -> e.getCause() instanceof RetriableException)
           .until(() -> admin.listOffsets(ends).all().get().size() == partitions);
     }
     return topic;

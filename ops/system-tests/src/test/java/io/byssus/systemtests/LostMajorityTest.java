@@ -108,7 +108,7 @@ final class LostMajorityTest {
     operator.startEmbedded("server-1");
     Awaitility.await("the replicas are rebuilt from the store")
         .atMost(TIMEOUT)
-        .ignoreExceptions()
+        .ignoreExceptionsMatching(Retryable::isTransientOrAbsent)
         .until(() -> client.namespace("early").get(KEY).orElseThrow().valueUtf8(), "after"::equals);
   }
 

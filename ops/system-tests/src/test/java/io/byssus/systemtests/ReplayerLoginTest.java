@@ -143,7 +143,7 @@ final class ReplayerLoginTest {
     Awaitility.await()
         .atMost(LIMIT)
         .pollInterval(Duration.ofMillis(200))
-        .ignoreExceptions()
+        .ignoreExceptionsMatching(Retryable::isTransientOrAbsent)
         .untilAsserted(assertion);
   }
 }

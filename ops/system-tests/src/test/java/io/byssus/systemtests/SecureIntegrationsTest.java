@@ -22,6 +22,7 @@ import java.util.concurrent.Callable;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.connect.errors.NotFoundException;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -174,6 +175,10 @@ final class SecureIntegrationsTest {
   }
 
   private static void await(Callable<Boolean> condition) {
-    Awaitility.await().atMost(Duration.ofMinutes(5)).ignoreExceptions().until(condition);
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(5))
+        .ignoreExceptionsMatching(
+            e -> Retryable.isTransientOrAbsent(e) || e instanceof NotFoundException)
+        .until(condition);
   }
 }

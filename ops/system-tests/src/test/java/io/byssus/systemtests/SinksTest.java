@@ -262,6 +262,9 @@ final class SinksTest {
   }
 
   private static void await(Callable<Boolean> condition) {
-    Awaitility.await().atMost(LIMIT).ignoreExceptions().until(condition);
+    Awaitility.await()
+        .atMost(LIMIT)
+        .ignoreExceptionsMatching(Retryable::isTransientOrAbsent)
+        .until(condition);
   }
 }

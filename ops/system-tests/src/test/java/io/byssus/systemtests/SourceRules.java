@@ -170,6 +170,18 @@ final class SourceRules {
         mechanism.advice);
   }
 
+  /** A wait that ignores every exception hides an internal error that later clears. */
+  static List<String> ignoringAllExceptions(List<JavaSource> sources) {
+    var blanket =
+        Pattern.compile(
+            "\\bignoreExceptions(ByDefault)?\\s*\\(\\s*\\)|\\bignoreExceptionsInstanceOf\\s*\\(\\s*"
+                + "(Throwable|Exception|RuntimeException)\\b");
+    return violating(
+        sources,
+        source -> blanket.matcher(source.code()).find(),
+        "ignores every exception while it waits; name the expected ones, or use Retryable");
+  }
+
   static List<String> tooLong(List<JavaSource> sources) {
     return violating(
         sources, source -> source.lines() > MOST_LINES, "is longer than " + MOST_LINES + " lines");

@@ -147,6 +147,17 @@ class SourceRulesTest {
   }
 
   @Test
+  void waitsThatIgnoreEveryExceptionAreFound() {
+    var all =
+        List.of(
+            source("A.java", "await().ignoreExceptions().until(done);"),
+            source("B.java", "await().ignoreExceptionsInstanceOf(RuntimeException.class);"),
+            source("C.java", "await().ignoreExceptionsInstanceOf(IOException.class);"),
+            source("D.java", "await().ignoreExceptionsMatching(Retryable::isTransient);"));
+    assertEquals(List.of("A.java", "B.java"), paths(SourceRules.ignoringAllExceptions(all)));
+  }
+
+  @Test
   void aFileIsTooLongFromLine401() {
     var fits = source("F.java", "x\n".repeat(400));
     var tooLong = source("L.java", "x\n".repeat(401));

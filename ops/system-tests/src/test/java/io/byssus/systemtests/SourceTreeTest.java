@@ -211,6 +211,11 @@ class SourceTreeTest {
   }
 
   @Test
+  void noWaitIgnoresEveryException() {
+    none(SourceRules.ignoringAllExceptions(tree.sources()));
+  }
+
+  @Test
   void noFileIsTooLongToKeepInMind() {
     none(SourceRules.tooLong(tree.sources()));
   }

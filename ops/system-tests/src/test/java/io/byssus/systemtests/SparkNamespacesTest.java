@@ -79,7 +79,7 @@ final class SparkNamespacesTest {
       Awaitility.await()
           .atMost(TIMEOUT)
           .pollInterval(Duration.ofMillis(500))
-          .ignoreExceptions()
+          .ignoreExceptionsMatching(Retryable::isTransientOrAbsent)
           .until(() -> !job.isAlive() || isLoading(client));
       Files.createFile(data.resolve("cancel"));
       Awaitility.await().atMost(TIMEOUT).until(() -> !job.isAlive());

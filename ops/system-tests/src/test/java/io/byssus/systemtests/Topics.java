@@ -28,6 +28,7 @@ import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
@@ -63,7 +64,8 @@ public final class Topics implements AutoCloseable {
     // A topic that was just deleted may be in the way for a moment.
     Awaitility.await("topic " + topic + " is created")
         .atMost(LIMIT)
-        .ignoreExceptions()
+        .ignoreExceptionsMatching(
+            e -> Retryable.isTransient(e) || e.getCause() instanceof TopicExistsException)
         .until(
             () -> {
               admin
@@ -78,7 +80,7 @@ public final class Topics implements AutoCloseable {
     }
     Awaitility.await("topic " + topic + " answers")
         .atMost(LIMIT)
-        .ignoreExceptions()
+        .ignoreExceptionsMatching(Retryable::isTransient)
         .until(
             () ->
                 admin.listOffsets(ends).all().get(LIMIT.toMillis(), TimeUnit.MILLISECONDS).size()

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.kafka.EmbeddedKafka;
 import io.byssus.kafka.KafkaAdmin;
+import io.byssus.model.ByssusException;
 import io.byssus.proto.internal.v1.LogIdentity;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
@@ -73,7 +74,10 @@ class KafkaWalContractTest extends WalContract {
     Awaitility.await()
         .atMost(Duration.ofSeconds(60))
         .pollDelay(Duration.ZERO)
-        .ignoreExceptions()
+        .ignoreExceptionsMatching(
+            e ->
+                e.getCause() instanceof ByssusException error
+                    && error.code().retryAfter().isPresent())
         .until(() -> wal.append(SPARE_SHARD, record(0)).get() >= 0);
   }
 

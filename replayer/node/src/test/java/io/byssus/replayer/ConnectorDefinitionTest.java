@@ -21,6 +21,7 @@ import java.util.stream.LongStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,7 +55,10 @@ class ConnectorDefinitionTest {
       ReplayerAssembly replayer = new ReplayerAssembly(config, List.of(new ConnectorFamily()));
       controlPlane.store("Connector", "count", 1, GenerationState.SERVING, yaml("old"));
       try (NodeRuntime node = new NodeRuntime().start(replayer)) {
-        await().atMost(LIMIT).ignoreExceptions().until(() -> records(kafka).size() > 10);
+        await()
+            .atMost(LIMIT)
+            .ignoreExceptionsInstanceOf(RetriableException.class)
+            .until(() -> records(kafka).size() > 10);
         await().atMost(LIMIT).until(() -> controlPlane.reported.get(1).getReady());
         controlPlane.store("Connector", "count", 2, GenerationState.BUILDING, yaml("new"));
         await().atMost(LIMIT).until(() -> last(kafka).key().equals("\"new\""));

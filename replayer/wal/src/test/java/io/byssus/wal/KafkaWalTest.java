@@ -24,6 +24,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -155,7 +157,10 @@ class KafkaWalTest {
     Topics.delete(kafka, topic);
     Awaitility.await()
         .atMost(Duration.ofSeconds(30))
-        .ignoreExceptions()
+        .ignoreExceptionsMatching(
+            e ->
+                e.getCause() instanceof TopicExistsException
+                    || e.getCause() instanceof RetriableException)
         .until(
             () -> {
               Topics.create(kafka, topic, SHARDS);

@@ -17,6 +17,8 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.InvalidTimestampException;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.awaitility.Awaitility;
 
@@ -45,7 +47,7 @@ final class Topics {
       }
       // A fresh topic loses what is written before every partition answers.
       Awaitility.await()
-          .ignoreExceptions()
+          .ignoreExceptionsMatching(e -> e.getCause() instanceof RetriableException)
           .until(() -> admin.listOffsets(ends).all().get().size() == partitions);
       return LogIdentity.newBuilder()
           .setTopic(topic)
@@ -72,7 +74,7 @@ final class Topics {
         new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
       // Brokers hear of new settings a little later.
       Awaitility.await()
-          .ignoreExceptions()
+          .ignoreExceptionsMatching(e -> e.getCause() instanceof InvalidTimestampException)
           .until(
               () ->
                   producer

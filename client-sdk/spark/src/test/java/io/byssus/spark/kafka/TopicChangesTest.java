@@ -14,6 +14,7 @@ import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.streaming.StreamingQuery;
@@ -171,7 +172,7 @@ class TopicChangesTest {
     change(
         admin -> admin.createPartitions(Map.of("grown", NewPartitions.increaseTo(3))).all().get());
     Awaitility.await()
-        .ignoreExceptions()
+        .ignoreExceptionsMatching(e -> e.getCause() instanceof RetriableException)
         .until(
             () -> {
               write("grown", 2, 10);
@@ -192,7 +193,7 @@ class TopicChangesTest {
         admin ->
             admin.createPartitions(Map.of("grown-late", NewPartitions.increaseTo(2))).all().get());
     Awaitility.await()
-        .ignoreExceptions()
+        .ignoreExceptionsMatching(e -> e.getCause() instanceof RetriableException)
         .until(
             () -> {
               write("grown-late", 1, 20);

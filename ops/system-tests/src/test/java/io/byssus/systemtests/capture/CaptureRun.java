@@ -5,6 +5,7 @@ import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.client.definitions.PartDescription;
 import io.byssus.cluster.ChildProcess;
 import io.byssus.mariadb.EmbeddedMariaDb;
+import io.byssus.systemtests.Retryable;
 import io.byssus.systemtests.TestCluster;
 import io.byssus.systemtests.faults.RandomKills;
 import io.byssus.systemtests.faults.Strike;
@@ -307,7 +308,8 @@ final class CaptureRun {
     Awaitility.await(what)
         .atMost(limit)
         .pollInterval(Duration.ofMillis(200))
-        .ignoreExceptions()
+        .ignoreExceptionsMatching(
+            e -> Retryable.isTransientOrAbsent(e) || e instanceof SQLException)
         .until(condition);
   }
 }

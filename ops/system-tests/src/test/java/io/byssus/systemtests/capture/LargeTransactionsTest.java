@@ -13,6 +13,7 @@ import io.byssus.client.ScanAllCursor;
 import io.byssus.client.StoredRecord;
 import io.byssus.cluster.NodeRole;
 import io.byssus.mariadb.EmbeddedMariaDb;
+import io.byssus.systemtests.Retryable;
 import io.byssus.systemtests.TestCluster;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -61,7 +62,7 @@ final class LargeTransactionsTest {
             Namespace orders = client.namespace("orders");
             Awaitility.await("the table is served")
                 .atMost(LIMIT)
-                .ignoreExceptions()
+                .ignoreExceptionsMatching(Retryable::isTransientOrAbsent)
                 .until(() -> orders.get(Key.of("0"), LATEST).isPresent());
             change(
                 database,
@@ -87,7 +88,7 @@ final class LargeTransactionsTest {
     Awaitility.await(sql)
         .atMost(LIMIT)
         .pollInterval(Duration.ofMillis(500))
-        .ignoreExceptions()
+        .ignoreExceptionsMatching(Retryable::isTransient)
         .until(
             () -> {
               MultiGetResult read = orders.multiGet(LAST, LATEST);

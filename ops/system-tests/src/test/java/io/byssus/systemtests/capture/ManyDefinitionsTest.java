@@ -13,6 +13,7 @@ import io.byssus.cluster.ChildProcess;
 import io.byssus.cluster.JvmShape;
 import io.byssus.cluster.NodeRole;
 import io.byssus.mariadb.EmbeddedMariaDb;
+import io.byssus.systemtests.Retryable;
 import io.byssus.systemtests.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -102,7 +103,7 @@ final class ManyDefinitionsTest {
       Awaitility.await(what + " of source " + i)
           .atMost(LIMIT)
           .pollInterval(Duration.ofMillis(500))
-          .ignoreExceptions()
+          .ignoreExceptionsMatching(Retryable::isTransientOrAbsent)
           .until(
               () -> !replayer.isAlive() || count(client, "shop" + source + "-orders", n) == ROWS);
       assertTrue(replayer.isAlive(), () -> replayer.logTail(20));

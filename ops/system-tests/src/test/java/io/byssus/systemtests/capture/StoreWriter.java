@@ -1,7 +1,10 @@
 package io.byssus.systemtests.capture;
 
+import io.byssus.systemtests.Retryable;
 import io.byssus.systemtests.capture.Store.Write;
 import io.byssus.testkit.Seed;
+import java.io.IOException;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -81,7 +84,8 @@ final class StoreWriter {
         .atMost(WRITE_TIMEOUT)
         .pollDelay(Duration.ZERO)
         .pollInSameThread()
-        .ignoreExceptions()
+        .ignoreExceptionsMatching(
+            e -> Retryable.isTransient(e) || e instanceof SQLException || e instanceof IOException)
         .until(
             () -> {
               store.write(batch);

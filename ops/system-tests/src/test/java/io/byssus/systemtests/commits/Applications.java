@@ -3,6 +3,7 @@ package io.byssus.systemtests.commits;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.Key;
 import io.byssus.clustermap.Threads;
+import io.byssus.systemtests.Retryable;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -23,7 +24,7 @@ final class Applications {
     Awaitility.await()
         .atMost(Duration.ofMinutes(4))
         .pollInterval(Duration.ofMillis(500))
-        .ignoreExceptions()
+        .ignoreExceptionsMatching(Retryable::isTransientOrAbsent)
         .until(
             () ->
                 namespaces.stream()

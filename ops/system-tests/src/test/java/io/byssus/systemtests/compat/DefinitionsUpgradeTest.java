@@ -9,6 +9,7 @@ import com.google.common.collect.Sets;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.Key;
 import io.byssus.client.MergeQueueClient;
+import io.byssus.client.RefusedException;
 import io.byssus.client.admin.Quota;
 import io.byssus.client.definitions.AppliedDefinition;
 import io.byssus.client.definitions.DefinitionChange;
@@ -17,8 +18,10 @@ import io.byssus.client.mergequeue.QueueStatus;
 import io.byssus.client.operations.OperationDescription;
 import io.byssus.client.operations.OperationState;
 import io.byssus.cluster.ClusterProcesses;
+import io.byssus.model.ErrorCode;
 import io.byssus.model.Formats;
 import io.byssus.systemtests.ReleasedBuild;
+import io.byssus.systemtests.Retryable;
 import io.byssus.systemtests.TestCluster;
 import io.byssus.testkit.TestJvm;
 import java.time.Duration;
@@ -374,7 +377,11 @@ final class DefinitionsUpgradeTest {
         .atMost(TIMEOUT)
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(500))
-        .ignoreExceptions()
+        .ignoreExceptionsMatching(
+            e ->
+                Retryable.isTransientOrAbsent(e)
+                    || (e instanceof RefusedException refused
+                        && refused.code() == ErrorCode.FORMAT_NOT_RAISED))
         .untilAsserted(assertion);
     System.out.println(Instant.now() + " " + what);
   }

@@ -5,6 +5,7 @@ import io.byssus.client.admin.ReplicaDescription;
 import io.byssus.client.admin.ReplicaState;
 import io.byssus.client.admin.ShardDescription;
 import io.byssus.client.operations.OperationDescription;
+import io.byssus.systemtests.Retryable;
 import java.time.Duration;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -22,7 +23,7 @@ public final class RandomMoves {
     List<ShardDescription> still =
         Awaitility.await("a shard is not moving")
             .atMost(TIMEOUT)
-            .ignoreExceptions()
+            .ignoreExceptionsMatching(Retryable::isTransient)
             .until(
                 () -> client.admin().listShards().stream().filter(s -> !isMoving(s)).toList(),
                 found -> !found.isEmpty());

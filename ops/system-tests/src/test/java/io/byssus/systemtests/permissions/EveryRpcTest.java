@@ -14,6 +14,7 @@ import io.byssus.model.CallHeaders;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.GrpcErrors;
 import io.byssus.proto.kv.v1.ScanResponse;
+import io.byssus.systemtests.Retryable;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.Status;
@@ -346,7 +347,7 @@ final class EveryRpcTest {
     return Awaitility.await()
         .atMost(Duration.ofMinutes(1))
         .pollDelay(Duration.ZERO)
-        .ignoreExceptions()
+        .ignoreExceptionsMatching(Retryable::isTransientOrAbsent)
         .until(() -> cluster.admin.admin().describeNamespace("target-pages").id(), id -> id > 0);
   }
 

@@ -14,6 +14,7 @@ import io.byssus.client.definitions.PartDescription;
 import io.byssus.client.signals.Signal;
 import io.byssus.client.signals.SignalQuery;
 import io.byssus.cluster.NodeRole;
+import io.byssus.systemtests.Retryable;
 import io.byssus.systemtests.TestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -88,7 +89,7 @@ final class ChangedSignalsTest {
     return Awaitility.await(what)
         .atMost(LIMIT)
         .pollInterval(Duration.ofMillis(300))
-        .ignoreExceptions();
+        .ignoreExceptionsMatching(Retryable::isTransientOrAbsent);
   }
 
   private static List<String> values(ByssusClient client, String name) {

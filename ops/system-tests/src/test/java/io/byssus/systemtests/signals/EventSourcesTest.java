@@ -18,6 +18,7 @@ import io.byssus.cluster.NodeRole;
 import io.byssus.kafka.EmbeddedKafka;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
+import io.byssus.systemtests.Retryable;
 import io.byssus.systemtests.docs.MarkdownFile;
 import io.byssus.testkit.FakeSchemaRegistry;
 import java.io.IOException;
@@ -91,7 +92,7 @@ final class EventSourcesTest {
     return Awaitility.await()
         .atMost(Duration.ofSeconds(90))
         .pollInterval(Duration.ofMillis(300))
-        .ignoreExceptions();
+        .ignoreExceptionsMatching(Retryable::isTransientOrAbsent);
   }
 
   private static String example(String name) throws IOException {

@@ -21,6 +21,7 @@ import io.byssus.proto.mergequeue.v1.QueueEvent;
 import io.byssus.replayer.PartitionScan;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
+import io.byssus.systemtests.Retryable;
 import io.byssus.tables.ControlRecords;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -35,6 +36,7 @@ import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
@@ -109,7 +111,9 @@ final class ExpiredOffsetsTest {
     return Awaitility.await()
         .atMost(Duration.ofSeconds(90))
         .pollInterval(Duration.ofMillis(200))
-        .ignoreExceptions();
+        .ignoreExceptionsMatching(
+            e ->
+                Retryable.isTransientOrAbsent(e) || e.getCause() instanceof GroupNotEmptyException);
   }
 
   private static void expire(Topics topics, String... groups) {

@@ -6,6 +6,7 @@ import io.byssus.client.ByssusClient;
 import io.byssus.cluster.ChildProcess;
 import io.byssus.cluster.JvmShape;
 import io.byssus.cluster.NodeRole;
+import io.byssus.systemtests.Retryable;
 import io.byssus.systemtests.TestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,7 +73,7 @@ final class ManySignalsTest {
               Awaitility.await(name)
                   .atMost(LIMIT)
                   .pollInterval(Duration.ofMillis(500))
-                  .ignoreExceptions()
+                  .ignoreExceptionsMatching(Retryable::isTransientOrAbsent)
                   .until(() -> isComplete(client, name));
             }
             long kibibytes = highestResident(replayer);

@@ -9,6 +9,7 @@ import io.byssus.client.signals.Signal;
 import io.byssus.client.signals.SignalQuery;
 import io.byssus.cluster.LocalCluster;
 import io.byssus.cluster.LocalClusterConfig;
+import io.byssus.systemtests.Retryable;
 import io.byssus.systemtests.docs.MarkdownFile;
 import io.byssus.testkit.TestJvm;
 import java.nio.file.Files;
@@ -149,7 +150,7 @@ final class SignalsManualTest {
     Awaitility.await()
         .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(300))
-        .ignoreExceptions()
+        .ignoreExceptionsMatching(Retryable::isTransientOrAbsent)
         .untilAsserted(assertion);
   }
 }

@@ -5,6 +5,7 @@ import io.byssus.client.ScanAll;
 import io.byssus.client.ScanAllCursor;
 import io.byssus.client.StoredRecord;
 import io.byssus.runtime.kafka.Topics;
+import io.byssus.systemtests.Retryable;
 import io.byssus.systemtests.TestCluster;
 import io.byssus.systemtests.faults.RandomKills;
 import io.byssus.systemtests.faults.Victim;
@@ -164,7 +165,7 @@ final class SignalsRun {
     Awaitility.await(what)
         .atMost(PHASE_TIMEOUT)
         .pollInterval(Duration.ofSeconds(1))
-        .ignoreExceptions()
+        .ignoreExceptionsMatching(Retryable::isTransientOrAbsent)
         .until(condition);
   }
 
@@ -216,7 +217,7 @@ final class SignalsRun {
       Awaitility.await(name)
           .atMost(limit)
           .pollInterval(Duration.ofSeconds(1))
-          .ignoreExceptions()
+          .ignoreExceptionsMatching(Retryable::isTransient)
           .until(() -> records(client, name).equals(expected));
     } catch (ConditionTimeoutException e) {
       throw new AssertionError(name + ": " + difference(records(client, name), expected), e);

@@ -15,6 +15,7 @@ import io.byssus.cluster.LocalClusterConfig;
 import io.byssus.cluster.NodeRole;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
+import io.byssus.systemtests.Retryable;
 import io.byssus.testkit.FakeSchemaRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -62,7 +63,7 @@ final class SourceTopicsTest {
     return Awaitility.await()
         .atMost(Duration.ofSeconds(90))
         .pollInterval(Duration.ofMillis(300))
-        .ignoreExceptions();
+        .ignoreExceptionsMatching(Retryable::isTransientOrAbsent);
   }
 
   /** A definition that reads the topic of its own name. */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.byssus.client.ByssusClient;
 import io.byssus.cluster.NodeRole;
 import io.byssus.systemtests.Metrics;
+import io.byssus.systemtests.Retryable;
 import io.byssus.systemtests.TestCluster;
 import java.time.Duration;
 import java.util.HashMap;
@@ -54,7 +55,7 @@ final class TakeoverTest {
     Awaitility.await(count + " events of user " + user)
         .atMost(LIMIT)
         .pollInterval(Duration.ofMillis(50))
-        .ignoreExceptions()
+        .ignoreExceptionsMatching(Retryable::isTransientOrAbsent)
         .until(
             () ->
                 client

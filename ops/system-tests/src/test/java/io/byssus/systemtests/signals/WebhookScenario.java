@@ -12,6 +12,7 @@ import io.byssus.client.ByssusClient;
 import io.byssus.client.ScanAll;
 import io.byssus.client.definitions.DefinitionDescription;
 import io.byssus.expressions.JsonValues;
+import io.byssus.systemtests.Retryable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -273,7 +274,7 @@ final class WebhookScenario {
       Awaitility.await(what)
           .atMost(Duration.ofMinutes(3))
           .pollInterval(Duration.ofMillis(300))
-          .ignoreExceptions()
+          .ignoreExceptionsMatching(Retryable::isTransientOrAbsent)
           .until(condition);
     } catch (RuntimeException e) {
       List<?> sinks = client.definitions().list();

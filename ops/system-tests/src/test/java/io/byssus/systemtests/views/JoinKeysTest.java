@@ -9,6 +9,7 @@ import io.byssus.client.ByssusClient;
 import io.byssus.client.definitions.PartDescription;
 import io.byssus.cluster.NodeRole;
 import io.byssus.mariadb.EmbeddedMariaDb;
+import io.byssus.systemtests.Retryable;
 import io.byssus.systemtests.TestCluster;
 import io.byssus.systemtests.signals.BookedTrips;
 import io.byssus.systemtests.signals.LiveAggregates;
@@ -198,7 +199,7 @@ final class JoinKeysTest {
     Awaitility.await()
         .atMost(Duration.ofSeconds(90))
         .pollInterval(Duration.ofMillis(500))
-        .ignoreExceptions()
+        .ignoreExceptionsMatching(Retryable::isTransientOrAbsent)
         .untilAsserted(() -> assertEquals(expected, ViewsRun.documents(client, "invoices")));
   }
 }

@@ -16,6 +16,7 @@ import io.byssus.cluster.NodeRole;
 import io.byssus.databases.PostgresProcess;
 import io.byssus.mariadb.EmbeddedMariaDb;
 import io.byssus.ports.FreePorts;
+import io.byssus.systemtests.Retryable;
 import io.byssus.systemtests.TestCluster;
 import io.byssus.testkit.Program;
 import io.byssus.testkit.Seed;
@@ -159,7 +160,7 @@ final class SourcesJoinTest {
         Awaitility.await("round " + round + " of seed " + seed.value())
             .atMost(Duration.ofMinutes(4))
             .pollInterval(Duration.ofMillis(500))
-            .ignoreExceptions()
+            .ignoreExceptionsMatching(Retryable::isTransientOrAbsent)
             .untilAsserted(() -> assertEquals(expected, ViewsRun.documents(client, "orders")));
       }
       ViewsRun.awaitNoWarnings(client, "orders");

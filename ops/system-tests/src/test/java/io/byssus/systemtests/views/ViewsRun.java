@@ -18,6 +18,7 @@ import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.cluster.ChildProcess;
 import io.byssus.cluster.NodeRole;
 import io.byssus.mariadb.EmbeddedMariaDb;
+import io.byssus.systemtests.Retryable;
 import io.byssus.systemtests.TestCluster;
 import io.byssus.systemtests.faults.RandomKills;
 import io.byssus.systemtests.faults.Strike;
@@ -46,6 +47,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.awaitility.Awaitility;
 
 /**
@@ -328,7 +330,8 @@ final class ViewsRun {
     Awaitility.await(what)
         .atMost(LIMIT)
         .pollInterval(Duration.ofMillis(500))
-        .ignoreExceptions()
+        .ignoreExceptionsMatching(
+            e -> Retryable.isTransientOrAbsent(e) || e.getCause() instanceof GroupNotEmptyException)
         .until(condition);
   }
 

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
+import java.sql.SQLSyntaxErrorException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -284,7 +285,7 @@ class ReplacedServerTest {
   private static void awaitRow(DatabaseServer server, int id) {
     await()
         .atMost(Duration.ofSeconds(30))
-        .ignoreExceptions()
+        .ignoreExceptionsInstanceOf(SQLSyntaxErrorException.class)
         .until(
             () -> {
               try (Connection connection = server.connect();
