@@ -123,7 +123,7 @@ final class TopicReplicationTest {
         config ->
             config
                 .withNodes(1, 1, 1)
-                .withEmbedded(NodeRole.values())
+                .withEmbeddedExcept("kafka-1", "kafka-2", "kafka-3")
                 .withReplayers(1)
                 .withThreeBrokers()
                 .withSetting(NodeRole.KAFKA, "auto.create.topics.enable", true),
@@ -138,14 +138,14 @@ final class TopicReplicationTest {
                 Map.of(),
                 Awaitility.await("the brokers can describe the newest topics")
                     .atMost(Duration.ofMinutes(3))
-                    .ignoreExceptions()
+                    .ignoreExceptionsMatching(Retryable::isTransientOrAbsent)
                     .until(() -> unsafe(topics), any -> true));
             repairsTopicsOfAnOlderRelease(cluster, topics);
           }
           cluster
               .processes()
               .nodes(NodeRole.KAFKA)
-              .forEach(b -> cluster.processes().stop(b, Duration.ofMinutes(1)));
+              .forEach(b -> cluster.processes().process(b).kill());
           long start = System.nanoTime();
           String status = admin(cluster, "status").output();
           assertTrue(
