@@ -48,17 +48,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What stands still costs the others no memory, and whoever needs it is told so in time. */
+/**
+ * A stalled reader, replica or log costs the other processes no memory, and calls that need it fail
+ * with a named error. {@link StuckLogDeadlinesTest} checks when they fail.
+ */
 @Tag("slow")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class StuckPartsTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
-  private static final Duration DEADLINE = Duration.ofSeconds(2);
+  static final Duration DEADLINE = Duration.ofSeconds(2);
 
   private static final Duration SHORT = Duration.ofMillis(500);
-
-  /** A timer that fires late on a busy machine is no failure. */
-  private static final Duration LATE = Duration.ofSeconds(25);
 
   /** What is in use after a collection varies by less. */
   private static final long HEAP_MEBIBYTES = 48;
@@ -69,7 +69,7 @@ final class StuckPartsTest {
   private static final int READERS = 12;
   private static final int VALUE_BYTES = 64 << 10;
   private static final int VALUES = 640;
-  private static final int WRITES = 6_000;
+  static final int WRITES = 6_000;
 
   @RegisterExtension
   static final TestClusterExtension EXTENSION =
@@ -148,21 +148,18 @@ final class StuckPartsTest {
   /** Runs last, because it waits for the recovery of only one shard. */
   @Test
   @Order(Integer.MAX_VALUE)
-  void withALogThatStandsStillWritesAndLinearizableReadsEndByNameInTimeAndCostNoMemory()
+  void withALogThatStandsStillWritesAndLinearizableReadsEndByNameAndCostNoMemory()
       throws Exception {
     TestCluster cluster = EXTENSION.cluster();
     cluster.createNamespace("log");
-    // A call that ignores its own deadline must not end in time by a default one.
-    try (ByssusClient client = cluster.client().readDeadline(LIMIT).writeDeadline(LIMIT).build()) {
+    try (ByssusClient client = cluster.clientOf("dispatcher-1")) {
       Namespace namespace = client.namespace("log");
       write(namespace, 200, applied());
       Map<String, Footprint> before = footprints(cluster);
       cluster.processes().process("kafka").suspend();
       try {
-        long began = System.nanoTime();
         Map<String, Integer> ends =
             write(namespace, WRITES, WriteOptions.defaults().withDeadline(DEADLINE));
-        assertInTime(began);
         assertTrue(
             Set.of("INDETERMINATE", "LOG_UNAVAILABLE", "OVERLOADED", "DEADLINE_PASSED")
                 .containsAll(ends.keySet()),
@@ -185,8 +182,7 @@ final class StuckPartsTest {
       }
       Awaitility.await("writes are taken again")
           .atMost(LIMIT)
-          .ignoreException(NotWrittenException.class)
-          .ignoreException(IndeterminateException.class)
+          .ignoreExceptionsMatching(Retryable::isTransient)
           .until(() -> namespace.put(key(0), "back") != null);
     }
   }
@@ -215,7 +211,7 @@ final class StuckPartsTest {
   }
 
   /** Writes so many records at once; tells how many ended how. */
-  private static Map<String, Integer> write(Namespace namespace, int count, WriteOptions options) {
+  static Map<String, Integer> write(Namespace namespace, int count, WriteOptions options) {
     byte[] value = new byte[VALUE_BYTES / 64];
     List<CompletableFuture<WriteResult>> writes =
         IntStream.range(0, count)
@@ -245,19 +241,10 @@ final class StuckPartsTest {
     }
   }
 
-  private static ByssusClientException failureOfALinearizableRead(Namespace namespace) {
-    long asked = System.nanoTime();
-    ByssusClientException failure =
-        assertThrows(
-            ByssusClientException.class,
-            () -> namespace.get(key(1), at(Consistency.LINEARIZABLE).withDeadline(DEADLINE)));
-    assertInTime(asked);
-    return failure;
-  }
-
-  private static void assertInTime(long began) {
-    Duration took = Duration.ofNanos(System.nanoTime() - began);
-    assertTrue(took.compareTo(DEADLINE.plus(LATE)) < 0, "took " + took);
+  static ByssusClientException failureOfALinearizableRead(Namespace namespace) {
+    return assertThrows(
+        ByssusClientException.class,
+        () -> namespace.get(key(1), at(Consistency.LINEARIZABLE).withDeadline(DEADLINE)));
   }
 
   private static Map<String, Footprint> footprints(TestCluster cluster) throws Exception {
@@ -280,7 +267,7 @@ final class StuckPartsTest {
     }
   }
 
-  private static WriteOptions applied() {
+  static WriteOptions applied() {
     return WriteOptions.defaults().withAcknowledgement(Acknowledgement.APPLIED).withDeadline(LIMIT);
   }
 
