@@ -15,7 +15,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -214,7 +213,7 @@ class RegistryDecoderTest {
     List<byte[]> records = List.of(avroOrder(), nestedProtobufOrder());
     int[] rejected = {0};
     int runs =
-        RandomRuns.of("damaged records", 2_000, Duration.ofMillis(500), 500_000)
+        RandomRuns.of("damaged records", 2_000, 500_000)
             .run(
                 seed -> {
                   var random = new SplittableRandom(seed.value());

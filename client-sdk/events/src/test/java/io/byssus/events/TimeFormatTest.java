@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.testkit.RandomRuns;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -96,7 +95,7 @@ class TimeFormatTest {
     String[] patterns = {
       "uuuu-MM-dd'T'HH:mm:ss.SSSXXX", "uuuu-MM-dd HH:mm:ss.SSSZ", "uuuu-MM-dd HH:mm:ss.SSSSSS X"
     };
-    RandomRuns.of("times", 2_000, Duration.ofMillis(200), 500_000)
+    RandomRuns.of("times", 2_000, 500_000)
         .run(
             seed -> {
               var random = new SplittableRandom(seed.value());

@@ -50,7 +50,6 @@ final class AtMostOnceTest {
   private static final int WRITES_EACH = 250;
   private static final int RECORDS_EACH = 3;
   private static final int OUTSTANDING_EACH = 6;
-  private static final Duration BUDGET = Duration.ofSeconds(3);
   private static final Duration LIMIT = Duration.ofSeconds(90);
 
   /** The record that is only ever added to. */
@@ -74,7 +73,7 @@ final class AtMostOnceTest {
   @Test
   @Tag("random")
   void nothingAcknowledgedIsLostRepeatedOrUndone() {
-    RandomRuns.of("AtMostOnceTest", 1, BUDGET, 10)
+    RandomRuns.of("AtMostOnceTest", 1, 10)
         .run(
             seed -> assertTimeoutPreemptively(LIMIT, () -> new AtMostOnceTest().run(seed.value())));
   }

@@ -42,7 +42,7 @@ class HourlyIngestDifferentialTest {
   @Test
   void theTablesEqualWhatSqlComputes() throws Exception {
     List<Seed> seeds = new ArrayList<>();
-    RandomRuns.of("hourly ingest", 8, Duration.ZERO, 2_000).run(seeds::add);
+    RandomRuns.of("hourly ingest", 8, 2_000).run(seeds::add);
     for (int from = 0; from < seeds.size(); from += SEEDS_PER_JOB) {
       Seed first = new Seed(seeds.get(0).value() + from);
       int count = Math.min(SEEDS_PER_JOB, seeds.size() - from);

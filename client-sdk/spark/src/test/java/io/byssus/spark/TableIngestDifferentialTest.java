@@ -37,7 +37,7 @@ final class TableIngestDifferentialTest {
 
   @Test
   void currentRowsEqualTheTable() {
-    RandomRuns.of("tables in Iceberg", 1, Duration.ZERO, 20)
+    RandomRuns.of("tables in Iceberg", 1, 20)
         .run(
             seed -> {
               random = seed.random();

@@ -118,7 +118,7 @@ final class JsonMessagesTest {
     List<String> parts =
         List.of(
             "", "{", "}", "[", "]", "\"", ":", ",", "\\", "null", "-1", "1e9", "{}", "[]", "true");
-    RandomRuns.of("damaged JSON", 1, Duration.ofMillis(200), 200)
+    RandomRuns.of("damaged JSON", 4, 200)
         .run(
             seed -> {
               RandomGenerator random = seed.random();

@@ -9,7 +9,6 @@ import io.byssus.model.ErrorCode;
 import io.byssus.proto.kv.v1.WriteResult;
 import io.byssus.proto.log.v1.LogRecord;
 import io.byssus.testkit.RandomRuns;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -28,7 +27,7 @@ class StreamWritesModelTest extends StreamScenario {
   @Test
   @Tag("random")
   void anyInterleavingKeepsTheOrderOfRecordsAndFreesEverything() {
-    RandomRuns.of("StreamWritesModelTest", 20, Duration.ofMillis(500), 2_000)
+    RandomRuns.of("StreamWritesModelTest", 20, 2_000)
         .run(
             seed -> {
               StreamWritesModelTest run = new StreamWritesModelTest();

@@ -12,7 +12,6 @@ import io.byssus.cli.imports.InputOptions;
 import io.byssus.cli.imports.RecordReader;
 import io.byssus.testkit.RandomRuns;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -106,8 +105,7 @@ class ParquetDifferentialTest {
   @Tag("random")
   void theImportReadsWhatDuckDbReads() throws Exception {
     try (var duck = new DuckDb()) {
-      RandomRuns.of("ParquetDifferentialTest", 1, Duration.ofMillis(500), 100)
-          .run(seed -> compare(duck, seed.random()));
+      RandomRuns.of("ParquetDifferentialTest", 1, 100).run(seed -> compare(duck, seed.random()));
     }
   }
 

@@ -8,7 +8,6 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.byssus.testkit.RandomRuns;
 import io.byssus.testkit.Seed;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
@@ -26,7 +25,6 @@ import org.slf4j.LoggerFactory;
 class SimulationTest {
   private static final int SEEDS = 1_000;
   private static final int LEAST_SEEDS = 150;
-  private static final Duration BUDGET = Duration.ofSeconds(20);
 
   /** What production says of troubles that are made on purpose, thousands of times. */
   @BeforeAll
@@ -56,7 +54,7 @@ class SimulationTest {
     long[] steps = new long[1];
     Tally tally = new Tally();
     int count =
-        RandomRuns.of("SimulationTest", LEAST_SEEDS, BUDGET, SEEDS)
+        RandomRuns.of("SimulationTest", LEAST_SEEDS, SEEDS)
             .run(
                 seed -> {
                   SeedRun run = SeedRun.of(seed.value(), Optional.empty());

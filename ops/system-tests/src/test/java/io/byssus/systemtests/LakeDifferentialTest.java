@@ -116,7 +116,7 @@ final class LakeDifferentialTest {
                   mariaDb.port(),
                   EmbeddedMariaDb.CAPTURE_USER));
       compare(new int[0]);
-      RandomRuns.of("LakeDifferentialTest", 1, Duration.ZERO, 9).run(seed -> round(seed.random()));
+      RandomRuns.of("LakeDifferentialTest", 1, 9).run(seed -> round(seed.random()));
       System.out.println("LakeDifferentialTest: " + kills + " kills during loads");
       assertTrue(kills > 0, "every load ended before its kill");
     }

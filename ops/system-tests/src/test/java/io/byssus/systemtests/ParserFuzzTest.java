@@ -18,7 +18,6 @@ import io.byssus.systemtests.docs.MarkdownFile;
 import io.byssus.testkit.Mutations;
 import io.byssus.testkit.RandomRuns;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -31,7 +30,6 @@ import org.junit.jupiter.api.Test;
 /** Each parser of user input accepts damaged input or refuses it with its documented exception. */
 @Tag("random")
 final class ParserFuzzTest {
-  private static final Duration BUDGET = Duration.ofMillis(300);
 
   @Test
   void aDamagedPageTokenIsRefusedOrMeansTheSame() {
@@ -117,7 +115,7 @@ final class ParserFuzzTest {
   }
 
   private static void fuzz(String name, int inputsPerRun, Consumer<RandomGenerator> input) {
-    RandomRuns.of("ParserFuzzTest, " + name, 1, BUDGET, 300)
+    RandomRuns.of("ParserFuzzTest, " + name, 1, 300)
         .run(
             seed -> {
               RandomGenerator random = seed.random();

@@ -1,28 +1,24 @@
 package io.byssus.testkit;
 
-import java.time.Duration;
 import java.util.Locale;
-import java.util.function.LongSupplier;
 
 /**
- * The runs of a random test, one after another, each with a seed of its own. {@code mvn verify}
- * does as many as fit into the test's budget, {@code -Pfaults} does all. {@code -Druns=N} asks for
- * N runs, {@code -Druns=all} for all, and {@code -Dseed=N} replays one.
+ * The runs of a randomised test, each with its own seed. A test does its usual number of runs in
+ * its own tier, and all runs with {@code -Pfaults}. {@code -Druns=N} requests N runs, {@code
+ * -Druns=all} all of them, and {@code -Dseed=N} replays one. The number does not depend on time, so
+ * that a faster machine meets no other seeds.
  *
  * <p>A test that uses it carries the tag {@code random}, by which {@code -Pfaults} finds it.
  */
 public final class RandomRuns {
-  /** The system property that says how many runs there are: {@code budget}, {@code all} or N. */
+  /** The system property with the number of runs: {@code usual}, {@code all} or N. */
   public static final String PROPERTY = "runs";
 
-  private static final String WITHIN_BUDGET = "budget";
+  private static final String USUAL = "usual";
   private static final String ALL = "all";
 
   private final String test;
-  private final int least;
-  private final int most;
-  private final long budgetNanos;
-  private final LongSupplier nanos;
+  private final int runs;
 
   /** What a test does with one seed. */
   @FunctionalInterface
@@ -30,27 +26,24 @@ public final class RandomRuns {
     void with(Seed seed) throws Exception;
   }
 
-  RandomRuns(String test, int least, Duration budget, int all, String asked, LongSupplier nanos) {
-    if (least < 1 || all < least) {
-      throw new IllegalArgumentException(test + " wants " + least + " to " + all + " runs");
+  RandomRuns(String test, int usual, int all, String asked) {
+    if (usual < 1 || all < usual) {
+      throw new IllegalArgumentException(test + " wants " + usual + " to " + all + " runs");
     }
     this.test = test;
-    this.budgetNanos = budget.toNanos();
-    this.nanos = nanos;
-    boolean counted = !asked.equals(WITHIN_BUDGET) && !asked.equals(ALL);
-    if (counted) {
-      this.most = number(asked);
-    } else {
-      this.most = isReplay() ? 1 : all;
-    }
-    this.least = asked.equals(WITHIN_BUDGET) ? Math.min(least, most) : most;
+    this.runs =
+        switch (asked) {
+          case USUAL -> isReplay() ? 1 : usual;
+          case ALL -> isReplay() ? 1 : all;
+          default -> number(asked);
+        };
   }
 
   private static int number(String asked) {
     if (!asked.matches("[1-9]\\d{0,8}")) {
       throw new IllegalArgumentException(
           "-D%s=%s is neither a number from 1 on nor '%s' nor '%s'"
-              .formatted(PROPERTY, asked, WITHIN_BUDGET, ALL));
+              .formatted(PROPERTY, asked, USUAL, ALL));
     }
     return Integer.parseInt(asked);
   }
@@ -62,13 +55,11 @@ public final class RandomRuns {
   /**
    * The runs of a test.
    *
-   * @param least how many there are, however long they take
-   * @param budget after this time no further run begins, unless all are asked for
-   * @param all how many there are at the most
+   * @param usual the number of runs in the test's own tier
+   * @param all the number of runs with {@code -Pfaults}
    */
-  public static RandomRuns of(String test, int least, Duration budget, int all) {
-    String asked = System.getProperty(PROPERTY, WITHIN_BUDGET);
-    return new RandomRuns(test, least, budget, all, asked, System::nanoTime);
+  public static RandomRuns of(String test, int usual, int all) {
+    return new RandomRuns(test, usual, all, System.getProperty(PROPERTY, USUAL));
   }
 
   /**
@@ -78,31 +69,28 @@ public final class RandomRuns {
    * @return how many there were
    */
   public int run(Run run) {
-    boolean replay = isReplay();
-    Seed first = Seed.of(test);
-    long began = nanos.getAsLong();
-    int done = 0;
-    while (done < least || done < most && nanos.getAsLong() - began < budgetNanos) {
-      Seed seed = replay ? first : new Seed(first.value() + done);
-      done++;
+    long first = Seed.of(test).value();
+    int increment = isReplay() ? 0 : 1;
+    long began = System.nanoTime();
+    for (int done = 0; done < runs; done++) {
+      Seed seed = new Seed(first + done * increment);
       try {
         run.with(seed);
       } catch (Exception | AssertionError e) {
         throw new AssertionError(
             "%s, run %d, replay with -D%s=%d: %s"
-                .formatted(test, done, Seed.PROPERTY, seed.value(), e.getMessage()),
+                .formatted(test, done + 1, Seed.PROPERTY, seed.value(), e.getMessage()),
             e);
       }
     }
     System.out.printf(
         Locale.ROOT,
-        "%s: %d of %d runs in %.1f s, seeds %d to %d%n",
+        "%s: %d runs in %.1f s, seeds %d to %d%n",
         test,
-        done,
-        most,
-        (nanos.getAsLong() - began) / 1e9,
-        first.value(),
-        replay ? first.value() : first.value() + done - 1);
-    return done;
+        runs,
+        (System.nanoTime() - began) / 1e9,
+        first,
+        first + (runs - 1) * increment);
+    return runs;
   }
 }

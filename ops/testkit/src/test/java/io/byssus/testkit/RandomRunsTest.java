@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -14,11 +13,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class RandomRunsTest {
-  private static final Duration BUDGET = Duration.ofSeconds(10);
-
   private final List<Long> seeds = new ArrayList<>();
   private String given;
-  private long nanos;
 
   @BeforeEach
   void forgetTheSeedOfThisRun() {
@@ -34,41 +30,30 @@ class RandomRunsTest {
     }
   }
 
-  /** Does runs that take so long each. */
-  private int run(String asked, int seconds) {
-    return new RandomRuns("a test", 3, BUDGET, 100, asked, () -> nanos)
-        .run(
-            seed -> {
-              seeds.add(seed.value());
-              nanos += Duration.ofSeconds(seconds).toNanos();
-            });
+  private int run(String asked) {
+    return new RandomRuns("a test", 3, 100, asked).run(seed -> seeds.add(seed.value()));
   }
 
   @Test
-  void withinItsBudgetATestDoesAsManyRunsAsFitEachWithASeedOfItsOwn() {
-    assertEquals(10, run("budget", 1));
-    assertEquals(10, new HashSet<>(seeds).size());
+  void aTestDoesItsUsualRunsEachWithASeedOfItsOwn() {
+    assertEquals(3, run("usual"));
+    assertEquals(3, new HashSet<>(seeds).size());
   }
 
   @Test
-  void slowRunsAreStillAsManyAsTheLeastAndQuickOnesAreNotMoreThanAll() {
-    assertEquals(3, run("budget", 60));
-    assertEquals(100, run("budget", 0));
-  }
-
-  @Test
-  void allRunsOrANumberOfThemTakeTheirTime() {
-    assertEquals(100, run("all", 60));
-    assertEquals(2, run("2", 60));
-    assertEquals(250, run("250", 60));
+  void allRunsOrANumberOfThemCanBeRequested() {
+    assertEquals(100, run("all"));
+    assertEquals(2, run("2"));
+    assertEquals(250, run("250"));
+    assertEquals(352, seeds.size());
   }
 
   @Test
   void aGivenSeedIsRunOnceOrAsOftenAsAskedFor() {
     System.setProperty(Seed.PROPERTY, "7");
-    assertEquals(1, run("all", 1));
-    assertEquals(1, run("budget", 1));
-    assertEquals(3, run("3", 1));
+    assertEquals(1, run("all"));
+    assertEquals(1, run("usual"));
+    assertEquals(3, run("3"));
     assertEquals(List.of(7L, 7L, 7L, 7L, 7L), seeds);
   }
 
@@ -79,7 +64,7 @@ class RandomRunsTest {
         assertThrows(
             AssertionError.class,
             () ->
-                new RandomRuns("a test", 5, BUDGET, 5, "all", () -> nanos)
+                new RandomRuns("a test", 5, 5, "all")
                     .run(
                         seed -> {
                           seeds.add(seed.value());
@@ -97,7 +82,7 @@ class RandomRunsTest {
   void whatIsNoNumberOfRunsIsRefused() {
     for (String wrong : List.of("", "0", "-1", "many", "99999999999")) {
       IllegalArgumentException refused =
-          assertThrows(IllegalArgumentException.class, () -> run(wrong, 1));
+          assertThrows(IllegalArgumentException.class, () -> run(wrong));
       assertTrue(refused.getMessage().startsWith("-Druns=" + wrong + " is"), refused::getMessage);
     }
   }

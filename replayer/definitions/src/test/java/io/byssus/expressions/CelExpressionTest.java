@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.byssus.testkit.RandomRuns;
 import java.math.BigDecimal;
 import java.math.MathContext;
-import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -201,7 +200,7 @@ class CelExpressionTest {
         new CelExpression(
             "[event.a + event.b, event.a - event.b, event.a * event.b, event.a / event.b,"
                 + " event.a % event.b, event.a < event.b, event.a <= event.b, event.a == event.b]");
-    RandomRuns.of("numbers", 2_000, Duration.ofMillis(500), 200_000)
+    RandomRuns.of("numbers", 2_500, 200_000)
         .run(
             seed -> {
               var random = new SplittableRandom(seed.value());

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.testkit.RandomRuns;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -104,7 +103,7 @@ final class LongListExpressionTest {
     Map<String, LongListExpression> split = new HashMap<>();
     EXPRESSIONS.lines().forEach(text -> whole.put(text, compile(text)));
     whole.forEach((text, one) -> split.put(text, new LongListExpression(one, "joined")));
-    RandomRuns.of("long lists against CEL", 100, Duration.ofSeconds(1), 5_000)
+    RandomRuns.of("long lists against CEL", 100, 5_000)
         .run(
             seed -> {
               Random random = new Random(seed.random().nextLong());

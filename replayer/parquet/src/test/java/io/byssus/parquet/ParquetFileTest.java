@@ -15,7 +15,6 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -151,7 +150,7 @@ class ParquetFileTest {
   void randomDamageCausesNoOtherException() throws IOException {
     byte[] valid = Files.readAllBytes(sample());
     int[] refusals = {0};
-    RandomRuns.of("ParquetFileTest", 1, Duration.ofMillis(100), 100)
+    RandomRuns.of("ParquetFileTest", 1, 100)
         .run(
             seed -> {
               RandomGenerator random = seed.random();

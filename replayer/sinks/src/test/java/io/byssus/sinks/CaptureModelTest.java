@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.testkit.RandomRuns;
 import io.byssus.testkit.Seed;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -21,7 +20,7 @@ class CaptureModelTest {
   @Tag("random")
   void whateverHappensMirrorsEqualTheirTablesAndNeverGoBack() {
     int runs =
-        RandomRuns.of("CaptureModelTest", 200, Duration.ofSeconds(3), 150_000)
+        RandomRuns.of("CaptureModelTest", 900, 150_000)
             .run(seed -> CaptureModel.run(seed, Set.of(), Optional.empty()));
     assertTrue(runs > 0);
   }

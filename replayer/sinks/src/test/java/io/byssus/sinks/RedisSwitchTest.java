@@ -11,7 +11,6 @@ import io.byssus.tables.ControlRecords;
 import io.byssus.tables.KeyExpression;
 import io.byssus.testkit.Program;
 import io.byssus.testkit.RandomRuns;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -178,7 +177,7 @@ class RedisSwitchTest {
   @Test
   @Tag("random")
   void redisEqualsTheServingGenerationAfterRandomSwitches() {
-    RandomRuns.of("RedisSwitchTest", 5, Duration.ofSeconds(1), 1_000)
+    RandomRuns.of("RedisSwitchTest", 5, 1_000)
         .run(
             seed -> {
               reset();

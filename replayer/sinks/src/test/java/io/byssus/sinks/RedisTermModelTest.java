@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.byssus.sinks.RedisTermModel.Rule;
 import io.byssus.testkit.RandomRuns;
-import java.time.Duration;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -18,7 +17,7 @@ class RedisTermModelTest {
   @Test
   @Tag("random")
   void redisEndsWithTheRowsOfTheServingGeneration() {
-    RandomRuns.of("RedisTermModelTest", 200, Duration.ofMillis(500), 100_000)
+    RandomRuns.of("RedisTermModelTest", 850, 100_000)
         .run(seed -> new RedisTermModel(new Random(seed.random().nextLong()), Set.of()).run());
   }
 

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.testkit.RandomRuns;
 import io.byssus.testkit.Seed;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -21,7 +20,7 @@ class VerificationModelTest {
   @Tag("random")
   void nothingIsCalledDifferentWhileEverythingChanges() {
     int runs =
-        RandomRuns.of("VerificationModelTest", 200, Duration.ofSeconds(3), 300_000)
+        RandomRuns.of("VerificationModelTest", 300, 300_000)
             .run(seed -> CaptureModel.run(seed, Set.of(), Optional.of(Set.of())));
     assertTrue(runs > 0);
   }

@@ -16,7 +16,6 @@ import io.byssus.proto.internal.v1.ShardView;
 import io.byssus.testkit.RandomRuns;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -76,7 +75,7 @@ class ScansOfShardTest {
   @Test
   @Tag("random")
   void eachScanHasItsRecordsHoweverOftenItIsAskedForTheRest() {
-    RandomRuns.of("ScansOfShardTest", 2, Duration.ofSeconds(2), 200)
+    RandomRuns.of("ScansOfShardTest", 45, 200)
         .run(
             seed -> {
               RandomGenerator random = seed.random();

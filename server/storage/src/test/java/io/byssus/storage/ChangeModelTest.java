@@ -19,7 +19,6 @@ import io.byssus.wal.LogEntry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +51,7 @@ class ChangeModelTest {
   void allReplicasServeTheChangesOfTheModel() {
     try (NodeStorage storage = NodeStorage.withoutRemoval(StorageConfig.DEFAULT)) {
       node = storage;
-      RandomRuns.of("ChangeModelTest", 2, Duration.ofSeconds(2), 200).run(this::check);
+      RandomRuns.of("ChangeModelTest", 2, 200).run(this::check);
     }
     System.out.printf(
         "ChangeModelTest: %d changes compared, %d reads behind the retention, %d expirations"

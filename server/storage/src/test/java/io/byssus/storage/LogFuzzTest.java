@@ -12,7 +12,6 @@ import io.byssus.wal.ReplayHaltedException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -28,7 +27,7 @@ class LogFuzzTest {
 
   @Test
   void damagedRecordsLeaveAllReplicasInTheSameState() {
-    RandomRuns.of("LogFuzzTest", 1, Duration.ofMillis(500), 300).run(this::run);
+    RandomRuns.of("LogFuzzTest", 2, 300).run(this::run);
   }
 
   private void run(Seed seed) throws IOException {

@@ -21,7 +21,6 @@ import io.byssus.wal.ReplayHaltedException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -96,7 +95,7 @@ class ShardCopyTest {
   @Test
   @Tag("random")
   void aCheckpointDuringApplyEqualsAReplayUpToItsPositionAndContinuesFromThere() {
-    RandomRuns.of("ShardCopyTest", 1, Duration.ofMillis(500), 30).run(this::checkCheckpoints);
+    RandomRuns.of("ShardCopyTest", 1, 30).run(this::checkCheckpoints);
   }
 
   private void checkCheckpoints(Seed seed) throws Exception {

@@ -14,7 +14,6 @@ import io.byssus.wal.LogEntry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -38,7 +37,6 @@ import org.junit.jupiter.api.io.TempDir;
 class ShardModelTest {
   private static final ShardIdentity IDENTITY =
       new ShardIdentity(LogBuilder.CLUSTER, "kafka-1", "topic-1", 0);
-  private static final Duration BUDGET = Duration.ofSeconds(4);
   private static final int RECORDS = 500;
 
   @TempDir Path directory;
@@ -61,7 +59,7 @@ class ShardModelTest {
   @Test
   @Tag("random")
   void aShardIsWhatTheModelSaysAndEqualsEveryOtherReplica() {
-    RandomRuns.of("ShardModelTest", 10, BUDGET, 300).run(this::check);
+    RandomRuns.of("ShardModelTest", 10, 300).run(this::check);
   }
 
   private void check(Seed seed) throws IOException {

@@ -3,7 +3,6 @@ package io.byssus.clustermap.writes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.byssus.testkit.RandomRuns;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -72,7 +71,7 @@ final class RecordOrderTest {
   @Test
   @Tag("random")
   void everyTurnComesAndNoTwoOfOneRecordAtOnce() {
-    RandomRuns.of("RecordOrderTest", 1, Duration.ZERO, 20)
+    RandomRuns.of("RecordOrderTest", 1, 20)
         .run(seed -> new RecordOrderTest().joinAndLeaveAtRandom(seed.value()));
   }
 

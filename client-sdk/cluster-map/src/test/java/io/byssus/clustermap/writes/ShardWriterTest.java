@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.testkit.RandomRuns;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -173,7 +172,7 @@ final class ShardWriterTest {
   @Test
   @Tag("random")
   void anyOrderOfClosingKeepsTheWindowAndTheFloorRight() {
-    RandomRuns.of("ShardWriterTest", 1, Duration.ZERO, 20)
+    RandomRuns.of("ShardWriterTest", 1, 20)
         .run(seed -> new ShardWriterTest().closeAtRandom(seed.value()));
   }
 

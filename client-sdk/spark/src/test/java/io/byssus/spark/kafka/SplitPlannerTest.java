@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.testkit.RandomRuns;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,14 +19,14 @@ class SplitPlannerTest {
   @Test
   @Tag("random")
   void twentyThousandSplitsWeighTheSameTheLastOneIncluded() {
-    RandomRuns.of("twentyThousandSplits", 3, Duration.ofSeconds(2), 1_000)
+    RandomRuns.of("twentyThousandSplits", 5, 1_000)
         .run(seed -> checkEvenness(topics(seed.random(), 489e6 * MANY), MANY));
   }
 
   @Test
   @Tag("random")
   void everyOffsetIsInOneSplitInOrderHoweverFewThereAre() {
-    RandomRuns.of("everyOffset", 200, Duration.ofSeconds(1), 100_000)
+    RandomRuns.of("everyOffset", 300, 100_000)
         .run(
             seed -> {
               RandomGenerator random = seed.random();

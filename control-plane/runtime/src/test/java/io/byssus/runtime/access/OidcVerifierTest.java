@@ -226,7 +226,7 @@ final class OidcVerifierTest {
   void aCorruptedTokenIsRefusedOrKeepsItsIdentity() throws JOSEException {
     String token = token("groups", List.of("shop"), "nbf", seconds(0));
     Identity identity = verifier.verify(token, PEER);
-    RandomRuns.of("OIDC tokens", 2, Duration.ofSeconds(1), 200)
+    RandomRuns.of("OIDC tokens", 2, 200)
         .run(
             seed -> {
               RandomGenerator random = seed.random();

@@ -20,7 +20,6 @@ import io.byssus.proto.internal.v1.ChangePolicyCommand;
 import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.proto.internal.v1.Policy;
 import io.byssus.testkit.RandomRuns;
-import java.time.Duration;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
@@ -57,7 +56,7 @@ final class AccessRulesFuzzTest {
 
   @Test
   void everyCommandIsDecidedAndTheStateSurvivesASnapshot() {
-    RandomRuns.of("policy commands", 3, Duration.ofSeconds(1), 300).run(seed -> run(seed.random()));
+    RandomRuns.of("policy commands", 3, 300).run(seed -> run(seed.random()));
   }
 
   private static void run(RandomGenerator random) {

@@ -3,7 +3,6 @@ package io.byssus.controlplane.state;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.testkit.RandomRuns;
-import java.time.Duration;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -12,7 +11,7 @@ class GenerationsModelTest {
   @Test
   @Tag("random")
   void whateverIsAppliedReadersFindWhatIsWantedAndNothingElseStays() {
-    RandomRuns.of("GenerationsModelTest", 100, Duration.ofSeconds(3), 10_000)
+    RandomRuns.of("GenerationsModelTest", 100, 10_000)
         .run(seed -> new GenerationWorld(seed.value(), false).run());
   }
 

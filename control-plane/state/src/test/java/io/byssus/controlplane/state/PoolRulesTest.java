@@ -22,7 +22,6 @@ import io.byssus.proto.internal.v1.StartOperationCommand;
 import io.byssus.proto.operations.v1.Operation;
 import io.byssus.proto.operations.v1.OperationState;
 import io.byssus.testkit.RandomRuns;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -265,7 +264,7 @@ class PoolRulesTest {
   @Test
   @Tag("random")
   void latePlansNeverMixThePools() {
-    RandomRuns.of("pool commands", 3, Duration.ofMillis(300), 500)
+    RandomRuns.of("pool commands", 3, 500)
         .run(seed -> new PoolRulesTest().runRandomly(seed.random()));
   }
 

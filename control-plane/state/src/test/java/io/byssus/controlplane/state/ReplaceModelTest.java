@@ -9,7 +9,6 @@ import io.byssus.controlplane.state.ReplaceScenario.Violation;
 import io.byssus.controlplane.state.ReplaceWorld.Rule;
 import io.byssus.testkit.RandomRuns;
 import io.byssus.testkit.Seed;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -52,7 +51,7 @@ class ReplaceModelTest {
   @Tag("random")
   void everyInvariantHoldsWithAllRules() {
     long[] totals = new long[3];
-    RandomRuns.of("ReplaceModelTest", 5, Duration.ofMillis(200), 1_000)
+    RandomRuns.of("ReplaceModelTest", 5, 1_000)
         .run(
             seed -> {
               ReplaceScenario scenario = new ReplaceScenario(seed, Set.of());

@@ -16,7 +16,6 @@ import io.byssus.testkit.RandomRuns;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -120,7 +119,7 @@ final class RoleFilesTest {
         List.of(
             "", "\n", "\r", "\t", " ", ": ", "- ", "[", "}", "*", "&a ", "*a", "!!x ", "\"",
             "---\n", "~", "/", "%s", "\0", "\ud83d");
-    RandomRuns.of("role files", 2, Duration.ofSeconds(1), 300)
+    RandomRuns.of("role files", 7, 300)
         .run(
             seed -> {
               RandomGenerator random = seed.random();

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.testkit.RandomRuns;
 import io.byssus.testkit.Seed;
-import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
@@ -21,7 +20,7 @@ class WrongClocksModelTest {
   @Tag("random")
   void whateverTheClocksDoAcknowledgedWritesTakeEffectOnceAndWritingGoesOn() {
     long[] steps = new long[1];
-    RandomRuns.of("WrongClocksModelTest", 200, Duration.ofSeconds(3), 100_000)
+    RandomRuns.of("WrongClocksModelTest", 450, 100_000)
         .run(seed -> steps[0] += ModelWorld.run(seed, EnumSet.noneOf(Rule.class)));
     System.out.println("clock model: steps=" + steps[0]);
     assertTrue(steps[0] > 0);

@@ -6,7 +6,6 @@ import io.byssus.testkit.RandomRuns;
 import io.byssus.testkit.Seed;
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
@@ -30,7 +29,7 @@ final class GraphDifferentialTest {
   void resultsEqualThoseOfSql() throws SQLException {
     Map<String, Long> counts = new TreeMap<>();
     try (Oracle oracle = new Oracle()) {
-      RandomRuns.of("graphs against DuckDB", 2, Duration.ofSeconds(3), 500)
+      RandomRuns.of("graphs against DuckDB", 3, 500)
           .run(
               seed -> {
                 var random = new Random(seed.random().nextLong());

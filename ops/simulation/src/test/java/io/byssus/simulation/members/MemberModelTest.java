@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import io.byssus.testkit.RandomRuns;
 import io.byssus.testkit.Seed;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -21,7 +20,7 @@ final class MemberModelTest {
   @Test
   void changesKeepOneLeaderPerTermAndEveryCommittedEntry() {
     Map<String, Integer> events = new TreeMap<>();
-    RandomRuns.of("GroupModel", 3, Duration.ofMillis(150), 3_000)
+    RandomRuns.of("GroupModel", 3, 3_000)
         .run(seed -> new GroupModel(seed.random(), Set.of(), events).run());
     System.out.println("group model: " + events);
     assertTrue(events.containsKey("elections"));
@@ -29,7 +28,7 @@ final class MemberModelTest {
 
   @Test
   void aRecoveryKeepsBackupsAndNamespaces() {
-    RandomRuns.of("RecoveryModel", 3, Duration.ofMillis(150), 3_000)
+    RandomRuns.of("RecoveryModel", 3, 3_000)
         .run(seed -> new RecoveryModel(seed.random(), Set.of()).run());
   }
 

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.byssus.simulation.snapshots.ClaimRun.Property;
 import io.byssus.testkit.RandomRuns;
 import io.byssus.testkit.Seed;
-import java.time.Duration;
 import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -21,7 +20,7 @@ class ClaimModelTest {
   @Test
   @Tag("random")
   void everyPropertyHoldsWithAllRules() {
-    RandomRuns.of("ClaimModelTest", ClaimRun.Story.values().length, Duration.ofMillis(300), 20_000)
+    RandomRuns.of("ClaimModelTest", ClaimRun.Story.values().length, 20_000)
         .run(
             seed -> {
               ClaimRun run = new ClaimRun(seed, Set.of());

@@ -7,7 +7,6 @@ import io.byssus.simulation.snapshots.Invariant.Violation;
 import io.byssus.simulation.snapshots.Scenario.Damage;
 import io.byssus.testkit.RandomRuns;
 import io.byssus.testkit.Seed;
-import java.time.Duration;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
@@ -103,7 +102,7 @@ class SnapshotModelTest {
   void everyInvariantHoldsWithAllRules() {
     Map<Milestone, Integer> counts = new EnumMap<>(Milestone.class);
     int runs =
-        RandomRuns.of("SnapshotModelTest", Damage.values().length, Duration.ofMillis(300), 3_000)
+        RandomRuns.of("SnapshotModelTest", Damage.values().length, 3_000)
             .run(
                 seed -> {
                   ModelRun run = new ModelRun(seed, Set.of());

@@ -63,7 +63,7 @@ final class CapturedSourcesSurviveTest {
     for (Map<Victim, Integer> phase : size.kills()) {
       phase.forEach((victim, times) -> faults.merge("strike of " + victim, times, Integer::sum));
     }
-    RandomRuns.of(NAME, 1, Duration.ZERO, 1)
+    RandomRuns.of(NAME, 1, 1)
         .run(
             seed -> {
               SourcesRun.Report report =

@@ -91,7 +91,7 @@ final class CapturedTablesSurviveTest {
                 1,
                 Victim.LEADER,
                 1));
-    RandomRuns.of("CapturedTablesSurviveTest", 1, Duration.ZERO, 1)
+    RandomRuns.of("CapturedTablesSurviveTest", 1, 1)
         .run(
             seed -> {
               CaptureRun.Report report =

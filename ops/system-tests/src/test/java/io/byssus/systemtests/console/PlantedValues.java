@@ -79,7 +79,7 @@ record PlantedValues(ByssusClient client, EmbeddedMariaDb database, Path folder)
       for (String sink : SINKS) {
         await(() -> client.definitions().get("Sink", sink).serving().isPresent());
       }
-      RandomRuns.of("clean verifications", 1, Duration.ZERO, 200).run(seed -> assertClean());
+      RandomRuns.of("clean verifications", 1, 200).run(seed -> assertClean());
       inSearch(search, "found", "found-orders");
       inSearch(search, "found-pages", "found-pages");
       redis.hset("page:10", "row", "{}");

@@ -62,7 +62,7 @@ final class AcknowledgedWritesSurviveTest {
             1);
     Map<String, Integer> faults = new TreeMap<>();
     kills.forEach((victim, times) -> faults.put("SIGKILL of " + victim, times));
-    RandomRuns.of("AcknowledgedWritesSurviveTest", 1, Duration.ZERO, 2)
+    RandomRuns.of("AcknowledgedWritesSurviveTest", 1, 2)
         .run(
             seed -> {
               System.out.println("AcknowledgedWritesSurviveTest: seed " + seed.value());

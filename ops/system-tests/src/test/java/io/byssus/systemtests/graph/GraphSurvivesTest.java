@@ -59,7 +59,7 @@ final class GraphSurvivesTest {
   @Tag("faults")
   void allResultsAndNotificationsAreRightWhileProcessesAreKilled() {
     var size = new GraphRun.Size(5_000, 300, CHANGES, KILLS, ARRIVAL);
-    RandomRuns.of("GraphSurvivesTest", 1, Duration.ZERO, 1)
+    RandomRuns.of("GraphSurvivesTest", 1, 1)
         .run(
             seed -> {
               long changes = run(config -> config.withNodes(1, 2, 1), size, seed);

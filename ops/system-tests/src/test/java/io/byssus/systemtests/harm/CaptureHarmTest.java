@@ -9,7 +9,6 @@ import io.byssus.testkit.Program;
 import io.byssus.testkit.RandomRuns;
 import io.byssus.testkit.Seed;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -48,7 +47,7 @@ final class CaptureHarmTest {
         Database mySql = Database.mySql(directory.resolve("mysql"), secrets);
         Database postgres = Database.postgres(directory.resolve("postgres"), secrets);
         ByssusClient client = cluster.client().build()) {
-      RandomRuns.of("CaptureHarmTest", 1, Duration.ZERO, 200)
+      RandomRuns.of("CaptureHarmTest", 1, 200)
           .run(
               seed -> {
                 runs++;

@@ -68,7 +68,7 @@ final class HistoryTest {
   @Test
   @Tag("faults")
   void theLongRunFindsNothingEither() {
-    RandomRuns.of("HistoryTest", 1, Duration.ZERO, 6)
+    RandomRuns.of("HistoryTest", 1, 6)
         .run(
             seed -> {
               System.out.println("HistoryTest: seed " + seed.value());

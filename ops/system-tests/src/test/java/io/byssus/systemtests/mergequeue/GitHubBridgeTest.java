@@ -24,7 +24,6 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -315,7 +314,7 @@ final class GitHubBridgeTest {
   @Test
   @Tag("random")
   void reorderedRepeatedAndLostWebhooksEnqueueNothingUnapproved() {
-    RandomRuns.of("GitHubBridgeTest", 1, Duration.ZERO, 10)
+    RandomRuns.of("GitHubBridgeTest", 1, 10)
         .run(
             seed -> {
               try (BridgedQueue bridged = idleQueue("random-" + Long.toHexString(seed.value()))) {

@@ -51,7 +51,7 @@ final class MergeQueueSurvivesTest {
             Victim.SERVER, 2,
             Victim.LEADER, 2);
     int changes = 200;
-    RandomRuns.of("MergeQueueSurvivesTest", 1, Duration.ZERO, 1)
+    RandomRuns.of("MergeQueueSurvivesTest", 1, 1)
         .run(
             seed -> {
               run(config -> config.withNodes(3, 2, 2).withReplayers(2), changes, 6, kills, seed);

@@ -95,7 +95,7 @@ final class NamespaceDifferentialTest {
             .adminDeadline(TIMEOUT)
             .build()) {
       int runs =
-          RandomRuns.of("NamespaceDifferentialTest", 2, Duration.ofSeconds(30), 10)
+          RandomRuns.of("NamespaceDifferentialTest", 3, 10)
               .run(
                   seed -> {
                     try (var run = new Run(client, seed)) {

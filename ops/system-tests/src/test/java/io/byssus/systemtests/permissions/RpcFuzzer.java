@@ -42,7 +42,7 @@ final class RpcFuzzer {
 
   void run() {
     cluster.admin.admin().createNamespace("canary");
-    RandomRuns.of("RpcFuzzer", 1, Duration.ofSeconds(2), 100).run(this::run);
+    RandomRuns.of("RpcFuzzer", 2, 100).run(this::run);
     long heap = heapAfterGc();
     System.out.printf(
         Locale.ROOT,

@@ -86,7 +86,7 @@ final class LogReplayTest {
   @Test
   void aRestoredClusterHasEveryAcknowledgedWrite() throws Exception {
     String released = ReleasedBuild.classPath("7d6f1294");
-    RandomRuns.of("LogReplayTest", 1, Duration.ZERO, 3)
+    RandomRuns.of("LogReplayTest", 1, 3)
         .run(
             seed ->
                 TestCluster.with(

@@ -52,7 +52,7 @@ final class RestoreDifferentialTest {
 
   @Test
   void aRestoredNamespaceEqualsTheHistoryOfItsSource() {
-    RandomRuns.of("RestoreDifferentialTest", 1, Duration.ZERO, 3)
+    RandomRuns.of("RestoreDifferentialTest", 1, 3)
         .run(
             seed ->
                 TestCluster.with(

@@ -79,7 +79,7 @@ final class SignalsSurviveTest {
             Victim.LEADER,
             1);
     int events = 100_000;
-    RandomRuns.of("SignalsSurviveTest", 1, Duration.ZERO, 1)
+    RandomRuns.of("SignalsSurviveTest", 1, 1)
         .run(
             seed -> {
               run(config -> config.withNodes(3, 2, 2).withReplayers(2), events, 400, kills, seed);

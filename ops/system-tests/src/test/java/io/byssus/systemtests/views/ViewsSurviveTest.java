@@ -11,7 +11,6 @@ import io.byssus.systemtests.TestCluster;
 import io.byssus.systemtests.faults.Victim;
 import io.byssus.testkit.RandomRuns;
 import io.byssus.testkit.Seed;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -75,7 +74,7 @@ final class ViewsSurviveTest {
             Victim.LEADER,
             1);
     List<Map<Victim, Integer>> kills = List.of(each, each, each);
-    RandomRuns.of("ViewsSurviveTest", 1, Duration.ZERO, 1)
+    RandomRuns.of("ViewsSurviveTest", 1, 1)
         .run(
             seed -> {
               ViewsRun.Report report =

@@ -55,7 +55,7 @@ class CaptureDifferentialTest {
     readCollations();
     List<Seed> seeds = new ArrayList<>();
     // Consecutive seeds, also in a replay of several.
-    RandomRuns.of("CaptureDifferentialTest", 3, Duration.ZERO, 500)
+    RandomRuns.of("CaptureDifferentialTest", 3, 500)
         .run(
             seed ->
                 seeds.add(seeds.isEmpty() ? seed : new Seed(seeds.get(0).value() + seeds.size())));

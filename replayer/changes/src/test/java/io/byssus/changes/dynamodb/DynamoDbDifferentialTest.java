@@ -31,7 +31,7 @@ class DynamoDbDifferentialTest {
 
   @Test
   void mirrorsEqualTheTablesOfTheFake() {
-    RandomRuns.of("DynamoDbDifferentialTest", 1, Duration.ofSeconds(1), 100)
+    RandomRuns.of("DynamoDbDifferentialTest", 1, 100)
         .run(
             seed -> {
               try (FakeDynamoDb fake = FakeDynamoDb.start(seed.part(1))) {
@@ -46,7 +46,7 @@ class DynamoDbDifferentialTest {
   @Test
   void mirrorsEqualTheTablesOfMoto(@TempDir Path directory) throws Exception {
     try (MotoServer moto = MotoServer.start(directory)) {
-      RandomRuns.of("DynamoDbDifferentialTest moto", 1, Duration.ZERO, 3)
+      RandomRuns.of("DynamoDbDifferentialTest moto", 1, 3)
           .run(seed -> compare(moto, seed, 500, 300));
     }
     System.out.printf("Compared %d changes and %d final rows%n", changes, rows);

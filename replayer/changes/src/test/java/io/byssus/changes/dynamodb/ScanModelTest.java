@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.testkit.RandomRuns;
 import io.byssus.testkit.Seed;
-import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,8 +17,7 @@ class ScanModelTest {
   @Tag("random")
   void theTopicEqualsTheTableAndNeverGoesBack() {
     int runs =
-        RandomRuns.of("ScanModelTest", 500, Duration.ofMillis(500), 300_000)
-            .run(seed -> ScanModel.run(seed, Set.of()));
+        RandomRuns.of("ScanModelTest", 1_500, 300_000).run(seed -> ScanModel.run(seed, Set.of()));
     assertTrue(runs > 0);
   }
 

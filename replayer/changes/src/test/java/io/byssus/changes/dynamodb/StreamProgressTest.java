@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.testkit.RandomRuns;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -100,7 +99,7 @@ class StreamProgressTest {
   @Test
   @Tag("random")
   void everyShardIsReadOnceAndAfterItsParentWhateverTheListingsOmit() {
-    RandomRuns.of("StreamProgressTest", 200, Duration.ZERO, 20_000)
+    RandomRuns.of("StreamProgressTest", 200, 20_000)
         .run(seed -> readRandomTree(new Random(seed.value())));
   }
 

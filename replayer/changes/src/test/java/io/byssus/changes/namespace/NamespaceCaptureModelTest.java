@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.testkit.RandomRuns;
 import io.byssus.testkit.Seed;
-import java.time.Duration;
 import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -20,7 +19,7 @@ class NamespaceCaptureModelTest {
   @Tag("random")
   void theMirrorEqualsTheNamespaceAndNeverGoesBack() {
     int runs =
-        RandomRuns.of("NamespaceCaptureModelTest", 1_000, Duration.ofMillis(500), 150_000)
+        RandomRuns.of("NamespaceCaptureModelTest", 3_500, 150_000)
             .run(seed -> NamespaceCaptureModel.run(seed, Set.of()));
     assertTrue(runs > 0);
   }

@@ -18,7 +18,6 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -70,8 +69,7 @@ class PostgresDifferentialTest {
           "ALTER ROLE capture SET IntervalStyle = sql_standard",
           "ALTER ROLE capture SET bytea_output = escape",
           "ALTER ROLE capture SET extra_float_digits = -3");
-      RandomRuns.of("PostgresDifferentialTest", 1, Duration.ofSeconds(20), 30)
-          .run(seed -> new Run(seed).run());
+      RandomRuns.of("PostgresDifferentialTest", 2, 30).run(seed -> new Run(seed).run());
       System.out.printf(
           "PostgresDifferentialTest: %d rows compared, %d records, %d ends of migrations%n",
           rows, records, claims);

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.testkit.RandomRuns;
 import io.byssus.testkit.Seed;
-import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,8 +16,7 @@ class WalModelTest {
   @Tag("random")
   void theTopicShowsOnlyRealStatesInOrderAndEndsWithTheLast() {
     int runs =
-        RandomRuns.of("WalModelTest", 1_000, Duration.ofMillis(300), 500_000)
-            .run(seed -> WalModel.run(seed, Set.of()));
+        RandomRuns.of("WalModelTest", 2_000, 500_000).run(seed -> WalModel.run(seed, Set.of()));
     assertTrue(runs > 0);
   }
 

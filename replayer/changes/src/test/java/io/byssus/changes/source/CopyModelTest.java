@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.testkit.RandomRuns;
 import io.byssus.testkit.Seed;
-import java.time.Duration;
 import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -18,8 +17,7 @@ class CopyModelTest {
   @Tag("random")
   void snapshotsInChunksLoseNoRowAndNoRowGoesBack() {
     int runs =
-        RandomRuns.of("CopyModelTest", 200, Duration.ofSeconds(2), 50_000)
-            .run(seed -> CopyModel.run(seed, Set.of()));
+        RandomRuns.of("CopyModelTest", 200, 50_000).run(seed -> CopyModel.run(seed, Set.of()));
     assertTrue(runs > 0);
   }
 

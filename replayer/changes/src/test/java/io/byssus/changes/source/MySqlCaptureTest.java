@@ -10,7 +10,6 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -86,7 +85,7 @@ class MySqlCaptureTest {
     try (var capture = Capture.of("mysql-json", Capture.spec(mysql, "docs.t"))) {
       var table = new MirroredTable(capture, "docs", "t");
       table.awaitSnapshots(1);
-      RandomRuns.of("MySqlCaptureTest", 3, Duration.ofSeconds(2), 200)
+      RandomRuns.of("MySqlCaptureTest", 3, 200)
           .run(
               seed -> {
                 mysql.execute(new RandomJson(seed.random()).statements("docs.t"));

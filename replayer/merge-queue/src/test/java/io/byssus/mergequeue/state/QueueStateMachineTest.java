@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.testkit.RandomRuns;
 import io.byssus.testkit.Seed;
-import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -24,7 +23,7 @@ final class QueueStateMachineTest {
   @Test
   @Tag("random")
   void everyScheduleEndsWell() {
-    RandomRuns.of("QueueStateMachineTest", 200, Duration.ofSeconds(5), 10_000)
+    RandomRuns.of("QueueStateMachineTest", 200, 10_000)
         .run(seed -> Schedules.run(seed.random(), Set.of(), Set.of()));
   }
 

@@ -12,7 +12,6 @@ import io.byssus.proto.mergequeue.v1.Step;
 import io.byssus.testkit.RandomRuns;
 import io.byssus.testkit.Seed;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +41,7 @@ final class LandsLikeGitTest {
 
   @Test
   void everyMethodLandsWhatGitLands() {
-    RandomRuns.of("LandsLikeGitTest", 4, Duration.ofSeconds(5), 1_000).run(this::run);
+    RandomRuns.of("LandsLikeGitTest", 5, 1_000).run(this::run);
     System.out.println("LandsLikeGitTest: " + outcomes);
   }
 

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.testkit.RandomRuns;
-import java.time.Duration;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -19,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class AggregateRulesTest {
   @Test
   void windowsAreExactUnderKillsAndSmallBudgets() {
-    RandomRuns.of("trailing windows", 20, Duration.ZERO, 5_000)
+    RandomRuns.of("trailing windows", 20, 5_000)
         .run(seed -> new WindowsModel(new Random(seed.random().nextLong()), "").run());
   }
 

@@ -12,7 +12,6 @@ import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +44,7 @@ final class AggregatesDifferentialTest {
   @Test
   void generatedInputsEqualSql() throws SQLException {
     try (var sql = new AggregateSql()) {
-      RandomRuns.of("aggregates against DuckDB", 3, Duration.ZERO, 1_000)
+      RandomRuns.of("aggregates against DuckDB", 3, 1_000)
           .run(
               seed -> {
                 Random random = new Random(seed.random().nextLong());

@@ -32,7 +32,7 @@ final class ChainsDifferentialTest {
   @Test
   void resultsEqualThoseOfSql() throws SQLException {
     try (SqlResults sql = new SqlResults()) {
-      RandomRuns.of("chains against DuckDB", 3, Duration.ofSeconds(5), 500)
+      RandomRuns.of("chains against DuckDB", 10, 500)
           .run(
               seed -> {
                 Path state = Files.createDirectory(folder.resolve("state"));

@@ -17,7 +17,6 @@ import io.byssus.testkit.RandomRuns;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +44,7 @@ final class SignalsDifferentialTest {
   @Test
   void resultsEqualThoseOfSql() throws SQLException {
     try (SqlResults sql = new SqlResults()) {
-      RandomRuns.of("signals against DuckDB", 20, Duration.ofSeconds(8), 2_000)
+      RandomRuns.of("signals against DuckDB", 20, 2_000)
           .run(
               seed -> {
                 Path state = Files.createDirectory(folder.resolve("state"));

@@ -12,7 +12,6 @@ import io.byssus.testkit.RandomRuns;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -32,7 +31,7 @@ final class TablesDifferentialTest {
   @Test
   void resultsEqualThoseOfSql() throws SQLException {
     try (SqlResults sql = new SqlResults()) {
-      RandomRuns.of("tables against DuckDB", 1, Duration.ofSeconds(2), 40)
+      RandomRuns.of("tables against DuckDB", 2, 40)
           .run(
               seed -> {
                 for (Use use : Use.values()) {

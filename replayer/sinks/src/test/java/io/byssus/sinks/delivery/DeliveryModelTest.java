@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.byssus.testkit.RandomRuns;
-import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -16,12 +15,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Runs the real classes of this package under a random scheduler. */
 @Tag("random")
 class DeliveryModelTest {
-  private static final Duration BUDGET = Duration.ofMillis(500);
   private static final int MAX_SEARCH = 50_000;
 
   @Test
   void everyChangeIsNotifiedOnceAndInOrder() {
-    RandomRuns.of("notifying webhook", 200, BUDGET, 50_000)
+    RandomRuns.of("notifying webhook", 200, 50_000)
         .run(seed -> new NotifyingModel(seed.value(), DeliveryRule.NONE).run());
   }
 
@@ -40,7 +38,7 @@ class DeliveryModelTest {
 
   @Test
   void everyRowGetsTheResponseToItsLastInput() {
-    RandomRuns.of("storing webhook", 200, BUDGET, 50_000)
+    RandomRuns.of("storing webhook", 200, 50_000)
         .run(seed -> new StoringModel(seed.value(), DeliveryRule.NONE).run());
   }
 

@@ -38,7 +38,7 @@ class ExpiringCopyTest {
 
   @Test
   void aCopyThatHonoursOnlyTombstonesEqualsTheTable() {
-    RandomRuns.of("expiring copy", 3, Duration.ofSeconds(1), 100)
+    RandomRuns.of("expiring copy", 6, 100)
         .run(
             seed -> {
               var settings = new Properties();

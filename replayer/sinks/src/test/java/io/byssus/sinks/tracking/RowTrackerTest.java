@@ -30,7 +30,7 @@ class RowTrackerTest {
   @Test
   @Tag("random")
   void itReportsExactlyTheChangesOfATable() {
-    RandomRuns.of("RowTrackerTest", 100, Duration.ofSeconds(1), 10_000)
+    RandomRuns.of("RowTrackerTest", 400, 10_000)
         .run(seed -> new TrackerModel(new Random(seed.random().nextLong()), Set.of()).run());
   }
 

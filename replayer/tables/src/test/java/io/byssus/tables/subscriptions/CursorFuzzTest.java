@@ -11,7 +11,6 @@ import io.byssus.tables.TableName;
 import io.byssus.testkit.Mutations;
 import io.byssus.testkit.RandomRuns;
 import io.byssus.testkit.Seed;
-import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -25,7 +24,7 @@ class CursorFuzzTest {
 
   @Test
   void aDamagedCursorIsRefusedOrUsable() {
-    RandomRuns.of("CursorFuzzTest", 1, Duration.ofMillis(200), 500).run(CursorFuzzTest::run);
+    RandomRuns.of("CursorFuzzTest", 1, 500).run(CursorFuzzTest::run);
   }
 
   private static void run(Seed seed) {

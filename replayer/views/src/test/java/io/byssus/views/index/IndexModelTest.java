@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.byssus.testkit.RandomRuns;
 import io.byssus.testkit.Seed;
 import io.byssus.views.index.IndexModel.Rule;
-import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.LongStream;
@@ -21,7 +20,7 @@ class IndexModelTest {
   @Tag("random")
   void pagesMatchAndNoEntryIsLeftBehindDespiteKillsAndZombies() {
     int runs =
-        RandomRuns.of("IndexModelTest", 200, Duration.ofSeconds(1), MAX_SEEDS)
+        RandomRuns.of("IndexModelTest", 300, MAX_SEEDS)
             .run(seed -> new IndexModel(seed, Set.of()).run());
     assertTrue(runs > 0);
   }

@@ -19,7 +19,6 @@ import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -73,8 +72,7 @@ class IndexesEqualSqlTest {
   @Tag("random")
   void pagesEqualDuckDb() throws SQLException {
     try (Connection duck = connect()) {
-      RandomRuns.of("IndexesEqualSqlTest", 18, Duration.ofSeconds(1), 1_000)
-          .run(seed -> run(duck, seed));
+      RandomRuns.of("IndexesEqualSqlTest", 25, 1_000).run(seed -> run(duck, seed));
     }
     assertTrue(compared > 0);
   }

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.tables.RowKey;
 import io.byssus.testkit.RandomRuns;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -63,10 +62,7 @@ class PageFollowerTest {
   @Test
   @Tag("random")
   void aChangeIsDoneOnlyWhenAllItsDocumentsWereNotifiedAfterIt() {
-    assertTrue(
-        RandomRuns.of("PageFollowerTest", 50, Duration.ofSeconds(1), 10_000)
-                .run(seed -> run(seed.random()))
-            > 0);
+    assertTrue(RandomRuns.of("PageFollowerTest", 50, 10_000).run(seed -> run(seed.random())) > 0);
   }
 
   private static void run(RandomGenerator random) {

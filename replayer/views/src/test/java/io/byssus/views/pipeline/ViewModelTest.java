@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.testkit.RandomRuns;
 import io.byssus.testkit.Seed;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -21,7 +20,7 @@ class ViewModelTest {
   @Tag("random")
   void whateverHappensDocumentsEqualTheDatabaseAndNeverGoBack() {
     int runs =
-        RandomRuns.of("ViewModelTest", 200, Duration.ofSeconds(3), 150_000)
+        RandomRuns.of("ViewModelTest", 550, 150_000)
             .run(seed -> ViewModel.run(seed, Set.of(), Optional.empty()));
     assertTrue(runs > 0);
   }
@@ -29,9 +28,7 @@ class ViewModelTest {
   @Test
   @Tag("random")
   void theSameHoldsForJoinsByValue() {
-    int runs =
-        RandomRuns.of("ViewModelTest.byValue", 200, Duration.ofSeconds(2), 100_000)
-            .run(ViewModel::runByValue);
+    int runs = RandomRuns.of("ViewModelTest.byValue", 250, 100_000).run(ViewModel::runByValue);
     assertTrue(runs > 0);
   }
 
@@ -39,7 +36,7 @@ class ViewModelTest {
   @Tag("random")
   void inEpochsEveryDocumentEqualsTheDatabaseAtOneCommit() {
     int runs =
-        RandomRuns.of("ViewModelTest.epochs", 200, Duration.ofSeconds(2), 100_000)
+        RandomRuns.of("ViewModelTest.epochs", 250, 100_000)
             .run(
                 seed ->
                     ViewModel.runInEpochs(

@@ -13,7 +13,6 @@ import io.byssus.views.pipeline.RowStore;
 import io.byssus.views.pipeline.RowStore.Referring;
 import io.byssus.views.pipeline.RowStore.RowWrite;
 import io.byssus.views.pipeline.RowStore.StoredRow;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -29,8 +28,7 @@ final class CachingRowStoreTest {
   @Tag("random")
   void readsEqualTheStoreOnceOverlappingCallsHaveEnded() {
     assertTrue(
-        RandomRuns.of("CachingRowStoreTest", 200, Duration.ofMillis(300), 50_000)
-                .run(seed -> new Run(seed.random()).run())
+        RandomRuns.of("CachingRowStoreTest", 200, 50_000).run(seed -> new Run(seed.random()).run())
             > 0);
   }
 

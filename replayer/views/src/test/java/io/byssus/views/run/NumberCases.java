@@ -21,7 +21,6 @@ import io.byssus.views.run.RandomArithmetic.Term;
 import io.byssus.views.spec.ViewSpec;
 import java.math.BigDecimal;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -102,7 +101,7 @@ abstract class NumberCases {
   @Test
   @Tag("random")
   void randomExpressionsEqualSqlAcrossAWidening() {
-    RandomRuns.of("arithmetic", 3, Duration.ofSeconds(2), 300).run(this::compareWithSql);
+    RandomRuns.of("arithmetic", 5, 300).run(this::compareWithSql);
   }
 
   private void compareWithSql(Seed seed) throws Exception {

@@ -11,7 +11,6 @@ import io.byssus.testkit.Seed;
 import io.byssus.views.run.RandomSchema.Relation;
 import io.byssus.views.run.RandomSchema.Table;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -67,7 +66,7 @@ final class ViewsEqualSqlTest {
         collations.stream()
             .filter(name -> engine == Engine.MYSQL || !name.contains("0900"))
             .toList();
-    RandomRuns.of("ViewsEqualSqlTest on " + engine, 5, Duration.ofSeconds(3), 500)
+    RandomRuns.of("ViewsEqualSqlTest on " + engine, 9, 500)
         .run(seed -> run(server, collations, charCollations, seed));
     System.out.printf(
         "%s: %d statements, %d row changes, %d documents compared%n",
