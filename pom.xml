@@ -150,8 +150,8 @@
            slow           mvn verify -Pslow     Failsafe; takes precedence over "integration"
            faults         mvn verify -Pfaults   Failsafe; takes precedence over both
          Surefire runs the selected tests that match test.surefire and Failsafe runs all other selected tests, so no
-         test can fall between them. Tests that use RandomRuns are also tagged "random": they keep to their time
-         budgets in their own tier and do all runs with -Pfaults. -->
+         test can fall between them. Tests that use RandomRuns are also tagged "random": they do their usual
+         number of runs in their own tier, and all runs with -Pfaults. -->
     <test.selected>!slow &amp; !faults</test.selected>
     <test.surefire>!integration &amp; !slow &amp; !faults</test.surefire>
     <test.class-data>record</test.class-data>
@@ -159,7 +159,7 @@
     <test.sockets>forbidden</test.sockets>
     <test.deferred>false</test.deferred>
     <skipITs>${test.deferred}</skipITs>
-    <runs>budget</runs>
+    <runs>usual</runs>
     <!-- See Seed in ops/testkit. -->
     <test.new-seeds>false</test.new-seeds>
     <!-- The output of tests goes to target/*-reports, and the console gets the totals and failures of each module. -->
@@ -873,6 +873,8 @@
             <printSummary>${test.list-classes}</printSummary>
             <environmentVariables>
               <BYSSUS_CONFIG>${project.build.directory}/contexts</BYSSUS_CONFIG>
+              <!-- The launcher must leave no background process. -->
+              <BYSSUS_CLASS_DATA>never</BYSSUS_CLASS_DATA>
             </environmentVariables>
           </configuration>
         </plugin>
