@@ -132,6 +132,7 @@ final class RollingUpgradeTest {
         format,
         config ->
             config
+                .withHttp()
                 .withStore(Map.of("url", store.toUri().toString()))
                 .withBackups(BACKUP_PERIOD.multipliedBy(5), BACKUP_PERIOD),
         healthy,
