@@ -92,8 +92,12 @@ final class CiMainTest {
     Path plan = write("plan.txt", "ViewTest x\nSignalTest x\nUpgradeTest#fromTwo x\n");
     write(
         "journal.txt",
-        "cut SignalTest\nran ViewTest 0 10000\nran UpgradeTest 4000 20000\n"
-            + "ran UpgradeTest#fromTwo 8000 20000\n");
+        """
+        cut SignalTest
+        ran ViewTest 0 10000
+        ran UpgradeTest 4000 20000
+        ran UpgradeTest#fromTwo 8000 20000
+        """);
     report("ViewTest", "one", "");
     report("UpgradeTest", "fromOne", "");
     assertFalse(main().report(plan));

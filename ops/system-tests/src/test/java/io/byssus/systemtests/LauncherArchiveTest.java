@@ -42,7 +42,7 @@ class LauncherArchiveTest {
   /** Records its process id, waits while the file "hold" exists, and fails if "fail" exists. */
   private static final String TRAINING =
       """
-      package io.byssus.cli.roles;
+      package io.byssus.cli;
       import java.nio.file.*;
       public class ClusterTraining {
         public static void main(String[] none) throws Exception {

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -29,6 +30,9 @@ import org.opentest4j.TestAbortedException;
  */
 public final class TestPlan implements ClassOrderer {
   static final String PROPERTY = "test.plan";
+
+  /** The wall clock, because several processes compare their times. */
+  private static final Clock CLOCK = Clock.systemUTC();
 
   /** Static, because a rerun creates new extensions. */
   private static final Set<Class<?>> STARTED = ConcurrentHashMap.newKeySet();
@@ -64,7 +68,7 @@ public final class TestPlan implements ClassOrderer {
   /** Aborts a class whose deadline has passed, unless this is the rerun of a failure. */
   void cutIfLate(Class<?> type) throws IOException {
     Instant deadline = deadlines.getOrDefault(type.getSimpleName(), Instant.MAX);
-    if (!STARTED.contains(type) && Instant.now().isAfter(deadline)) {
+    if (!STARTED.contains(type) && CLOCK.instant().isAfter(deadline)) {
       append("cut " + type.getSimpleName());
       throw new TestAbortedException("Cut, because it could not start before " + deadline);
     }
@@ -74,8 +78,8 @@ public final class TestPlan implements ClassOrderer {
   AutoCloseable start(Class<?> type, Optional<String> method) {
     STARTED.add(type);
     String name = type.getSimpleName() + method.map(each -> "#" + each).orElse("");
-    long start = System.currentTimeMillis();
-    return () -> append("ran " + name + " " + start + " " + System.currentTimeMillis());
+    long start = CLOCK.millis();
+    return () -> append("ran " + name + " " + start + " " + CLOCK.millis());
   }
 
   private void append(String line) throws IOException {

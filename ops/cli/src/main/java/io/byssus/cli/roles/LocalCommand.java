@@ -174,7 +174,7 @@ public final class LocalCommand extends Subcommand {
   }
 
   /** Whether the embedded broker is installed; the container image omits it. */
-  static boolean hasKafkaBroker() {
+  public static boolean hasKafkaBroker() {
     return LocalCommand.class.getResource("/io/byssus/kafka/EmbeddedKafka.class") != null;
   }
 

@@ -1,12 +1,11 @@
-package io.byssus.cli.roles;
+package io.byssus.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.byssus.cli.ByssusCommand;
-import io.byssus.cli.ByssusMain;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Logging;
 import io.byssus.cli.core.Streams;
+import io.byssus.cli.roles.LocalCommand;
 import io.byssus.cluster.ClusterProcesses;
 import io.byssus.cluster.NodeRole;
 import io.byssus.cluster.ProcessesConfig;
