@@ -16,6 +16,19 @@
   <name>control-plane/node (integration tests)</name>
 
   <dependencies>
+    <!-- Only for the build order: these tests mostly wait, so they run beside the system tests. -->
+    <dependency>
+      <groupId>io.byssus</groupId>
+      <artifactId>byssus-bench</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>io.byssus</groupId>
       <artifactId>byssus-control-plane</artifactId>

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /**
  * A host is lost without closing its connections, so clients can detect the loss only by timeouts.
  */
-@Tag("integration")
+@Tag("slow")
 final class VanishedHostTest {
   /** 12 s until a silent connection is given up, and what a busy machine needs. */
   private static final Duration NOTICED = Duration.ofSeconds(22);

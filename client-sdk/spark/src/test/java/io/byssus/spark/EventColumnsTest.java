@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How values and times are read. Every record has the Kafka timestamp {@link #ARRIVAL}. */
-@Tag("integration")
+@Tag("slow")
 class EventColumnsTest {
   private static final String ARRIVAL = "2025-06-01 00:00:00";
   private static final String TEN = "2025-01-01 10:00:00";

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * data directory of a {@code byssus local} of that commit, partly ended by SIGKILL, and what the
  * same commit exported of it.
  */
-@Tag("integration")
+@Tag("slow")
 class ReleasedDataIT {
   private static final JsonMapper JSON = new JsonMapper();
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("integration")
+@Tag("slow")
 class SignalsCommandTest {
   private static final List<String> EVENTS =
       IntStream.range(0, 2_500).mapToObj(n -> "{\"n\":" + n + "}").toList();

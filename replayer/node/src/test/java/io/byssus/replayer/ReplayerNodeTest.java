@@ -18,7 +18,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("integration")
+@Tag("slow")
 class ReplayerNodeTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final HostPort ANY = new HostPort("127.0.0.1", 0);

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.JedisPooled;
 
 /** Several clusters of the same name write to one Redis. */
-@Tag("integration")
+@Tag("slow")
 class RedisOwnershipTest {
   private static final TablePartition PARTITION = new TablePartition(TABLE, 0, 1, false, false);
 

@@ -50,7 +50,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Subscribers of a real service get what lies in the topics of a real Kafka. */
-@Tag("integration")
+@Tag("slow")
 class ChangeServiceTest {
   private static final TableName ORDERS = new TableName("shop", "orders");
   private static final int PARTITIONS = 2;

@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("integration")
+@Tag("slow")
 class TableCopiesTest {
   private static final int ROWS = 3_000;
   private static final Pattern VALUE = Pattern.compile("\"after\":\\{\"id\":\\d+,\"v\":(\\d+)}");

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@Tag("integration")
+@Tag("slow")
 final class QueueRepositoryTest {
   @TempDir private Path folder;
   private SharedRepository shared;

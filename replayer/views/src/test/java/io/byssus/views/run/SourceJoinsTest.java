@@ -38,7 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Joins among PostgreSQL tables, a namespace and DynamoDB tables. */
-@Tag("integration")
+@Tag("slow")
 final class SourceJoinsTest {
   private static PostgresProcess postgres;
   private static FakeDynamoDb dynamoDb;
