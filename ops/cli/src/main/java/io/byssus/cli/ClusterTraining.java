@@ -21,7 +21,8 @@ import java.util.List;
 
 /**
  * Runs a small cluster in this JVM, so that the launcher can record its classes for the class-data
- * archive. The cluster enforces TLS, because other users of the machine can reach its ports. It
+ * archive. The nodes enforce TLS, because other users of the machine can reach their ports. The
+ * embedded broker cannot, so it starts only with the argument {@code --with-kafka}. The training
  * leaves its files in {@code java.io.tmpdir}, which the launcher removes.
  */
 public final class ClusterTraining {
@@ -47,11 +48,11 @@ public final class ClusterTraining {
     this.cluster = cluster;
   }
 
-  /** Takes no arguments. Exits with a code other than 0 if a step fails. */
+  /** Exits with a code other than 0 if a step fails. */
   public static void main(String[] arguments) {
     int code = ExitCodes.FAILED;
     try {
-      train(Files.createTempDirectory("cluster"));
+      train(Files.createTempDirectory("cluster"), List.of(arguments).contains("--with-kafka"));
       code = ExitCodes.OK;
     } catch (IOException | InterruptedException | RuntimeException e) {
       System.err.println("The training cluster failed: " + e);
@@ -60,7 +61,8 @@ public final class ClusterTraining {
     }
   }
 
-  private static void train(Path directory) throws IOException, InterruptedException {
+  private static void train(Path directory, boolean withKafka)
+      throws IOException, InterruptedException {
     Logging.toFile(directory.resolve("byssus.log"));
     ProcessesConfig config =
         ProcessesConfig.usual(directory, ByssusMain.class.getName())
@@ -72,7 +74,7 @@ public final class ClusterTraining {
             .withHttp();
     try (ClusterProcesses cluster = new ClusterProcesses(config)) {
       ClusterTraining training = new ClusterTraining(cluster);
-      if (LocalCommand.hasKafkaBroker()) {
+      if (withKafka && LocalCommand.hasKafkaBroker()) {
         training.startAndUse();
       } else {
         training.startWithoutKafka();
@@ -102,7 +104,7 @@ public final class ClusterTraining {
     run("apply -f - --wait " + STEP_TIMEOUT.toSeconds() + "s", DEFINITIONS);
   }
 
-  /** In the container image, the nodes get only as far as waiting for the cluster. */
+  /** The nodes get only as far as waiting for the cluster. */
   private void startWithoutKafka() throws IOException, InterruptedException {
     for (NodeRole role : NodeRole.values()) {
       if (role != NodeRole.KAFKA) {

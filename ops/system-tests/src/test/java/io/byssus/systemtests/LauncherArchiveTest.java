@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -39,15 +40,18 @@ class LauncherArchiveTest {
   private static final String MAIN =
       "package io.byssus.cli; public class %s { public static void main(String[] none) { %s } }";
 
-  /** Records its process id, waits while the file "hold" exists, and fails if "fail" exists. */
+  /**
+   * Records its id and arguments, waits while the file "hold" exists, and fails if "fail" exists.
+   */
   private static final String TRAINING =
       """
       package io.byssus.cli;
       import java.nio.file.*;
       public class ClusterTraining {
-        public static void main(String[] none) throws Exception {
+        public static void main(String[] arguments) throws Exception {
           Path temp = Path.of(System.getenv("HOME"));
-          Files.createFile(temp.resolve("trainings/" + ProcessHandle.current().pid()));
+          Path record = temp.resolve("trainings/" + ProcessHandle.current().pid());
+          Files.writeString(record, String.join(" ", arguments));
           while (Files.exists(temp.resolve("hold"))) {
             Thread.sleep(50);
           }
@@ -113,6 +117,25 @@ class LauncherArchiveTest {
     }
     assertEquals(1, trainings().size());
     assertEquals(1, archives(lib).size());
+  }
+
+  @Test
+  void byDefaultOnlyCommandsThatStartABrokerTrainWithOne() throws Exception {
+    // In a checkout, because a distribution creates nothing if this test runs in a container.
+    Path checkout = lib.getParent();
+    Path state = Files.createDirectories(checkout.resolve("target/launcher/build")).getParent();
+    Files.move(lib, state.resolve("build/lib"));
+    Files.writeString(state.resolve("current"), "build");
+
+    for (var expected : List.of(Map.entry("server", ""), Map.entry("local", "--with-kafka"))) {
+      assertFalse(finish(start("", expected.getKey()), 0).contains(FROM_ARCHIVE));
+      Path record = temp.resolve("trainings/" + awaitTraining());
+      awaitNoProcess();
+      assertEquals(expected.getValue(), Files.readString(record));
+      Files.delete(record);
+      assertTrue(finish(start("", "kv"), 0).contains(FROM_ARCHIVE));
+      assertEquals(1, archives(state.resolve("build/lib")).size());
+    }
   }
 
   @Test

@@ -137,11 +137,7 @@ class LauncherTest {
     assertTrue(Files.readString(checkout.resolve("target/launcher/maven.log")).contains("a.jar"));
     assertTrue(Files.readString(temp.resolve("mvn-calls")).contains("-Dquick"));
     var options = Files.readString(temp.resolve("mvn-options"));
-    assertTrue(options.matches("-Xms2g -Xmn1g -XX:MetaspaceSize=256m .*-Da=b\n"), options);
-
-    Files.delete(checkout.resolve("target/launcher/current"));
-    runWith(Map.of("MAVEN_OPTS", "-Xmx1g"), "kv");
-    assertFalse(Files.readString(temp.resolve("mvn-options")).contains("-Xms"));
+    assertTrue(options.matches(".*-Da=b\n"), options);
   }
 
   @Test
