@@ -206,7 +206,7 @@ public final class ClusterProcesses implements AutoCloseable {
         }
       }
     }
-    EmbeddedNodes.openAll(inThisJvm, this::embed, embedded::add);
+    embedded.startAll(inThisJvm, this::embed);
   }
 
   private AutoCloseable embed(ClusterNode node) throws IOException {

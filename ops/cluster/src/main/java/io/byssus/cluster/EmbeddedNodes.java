@@ -54,9 +54,14 @@ final class EmbeddedNodes implements AutoCloseable {
     return System.nanoTime() - start <= timeout.toNanos();
   }
 
-  /** Stops the nodes in the reverse order of their starts. */
+  /** Starts nodes as {@link #openAll} does, and takes ownership of them. */
+  synchronized void startAll(List<ClusterNode> nodes, Opener opener) throws IOException {
+    openAll(nodes, opener, this::add);
+  }
+
+  /** Waits for {@link #startAll}, and stops the nodes in the reverse order of their starts. */
   @Override
-  public void close() {
+  public synchronized void close() {
     all.stop();
     running.clear();
   }

@@ -1,7 +1,9 @@
 package io.byssus.demo;
 
+import io.byssus.cli.core.Logging;
 import io.byssus.cluster.ClusterProcesses;
 import io.byssus.cluster.ExitCleanUp;
+import io.byssus.cluster.LogTail;
 import io.byssus.cluster.ProcessesConfig;
 import io.byssus.cluster.ThrowAwayFolder;
 import java.io.IOException;
@@ -14,6 +16,7 @@ import java.util.function.UnaryOperator;
  */
 final class DemoCluster {
   static final int LOG_LINES = 25;
+  private static final String OWN_LOG = "demo.log";
 
   private final DemoScreen screen;
   private final String main;
@@ -54,14 +57,15 @@ final class DemoCluster {
   <E extends Exception> void run(UnaryOperator<ProcessesConfig> nodes, Steps<E> steps)
       throws E, IOException, InterruptedException {
     try (ThrowAwayFolder folder = ThrowAwayFolder.create(temporary, "byssus-demo-");
-        ClusterProcesses cluster =
-            new ClusterProcesses(nodes.apply(ProcessesConfig.usual(folder.path(), main)));
+        ClusterProcesses cluster = create(nodes, folder.path());
         ExitCleanUp untilDone = new ExitCleanUp(cluster, folder)) {
       long begin = System.nanoTime();
       try {
         steps.run(cluster, folder.path());
       } catch (RuntimeException | IOException e) {
         screen.print(cluster.logTails(LOG_LINES));
+        screen.print("--- the nodes in this process");
+        screen.print(LogTail.read(folder.path().resolve(OWN_LOG), LOG_LINES));
         throw e;
       }
       screen.print("");
@@ -69,5 +73,12 @@ final class DemoCluster {
       screen.print("");
       screen.print("All checks passed in " + DemoScreen.seconds(System.nanoTime() - begin) + ".");
     }
+  }
+
+  private ClusterProcesses create(UnaryOperator<ProcessesConfig> nodes, Path folder)
+      throws IOException {
+    // Takes effect only before the first logger is created.
+    Logging.toFile(folder.resolve(OWN_LOG));
+    return new ClusterProcesses(nodes.apply(ProcessesConfig.usual(folder, main)));
   }
 }
