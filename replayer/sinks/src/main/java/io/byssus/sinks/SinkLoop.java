@@ -1,5 +1,6 @@
 package io.byssus.sinks;
 
+import com.google.common.collect.Comparators;
 import io.byssus.replayer.OffsetBackup;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.kafka.KafkaClients;
@@ -131,7 +132,9 @@ final class SinkLoop implements AutoCloseable {
       log.info("Sink {} will retry a Kafka request: {}", group, e.toString());
     }
     if (consumer.subscription().isEmpty()) {
-      loop.pause(feed.idlePoll(lookInterval));
+      // Each search lists all of Kafka's topics.
+      loop.pause(
+          Comparators.max(Duration.ofMillis(WAITING_POLL_MILLIS), feed.idlePoll(lookInterval)));
       return;
     }
     feed.take(consumer.poll(Duration.ofMillis(pollMillis())));
