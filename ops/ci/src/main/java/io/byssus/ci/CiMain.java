@@ -149,6 +149,9 @@ public final class CiMain {
       }
     }
     out.println("Cut for lack of time: " + names(cut));
+    List<String> skipped = new ArrayList<>(reports.skipped());
+    skipped.removeIf(test -> journal.cut().contains(test.split("#", -1)[0]));
+    out.println("Skipped by the test itself: " + names(skipped));
     if (!missing.isEmpty()) {
       out.println("Selected, but without a report: " + names(missing));
     }

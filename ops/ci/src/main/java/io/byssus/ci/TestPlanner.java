@@ -45,7 +45,7 @@ final class TestPlanner {
    * others are cut only to stay under CI's limit, because they would otherwise lose their turn.
    */
   List<Selection> withinBudget() {
-    Map<SlowTest, String> required = new LinkedHashMap<>(named());
+    Map<SlowTest, String> required = new LinkedHashMap<>();
     // Two groups, because the step can advance by two between runs.
     for (int step : List.of(change.step(), change.step() - 1)) {
       int group = Math.floorMod(step, GROUPS);
@@ -53,6 +53,7 @@ final class TestPlanner {
           .filter(test -> test.group() == group)
           .forEach(test -> required.putIfAbsent(test, "rotation group " + group));
     }
+    named().forEach(required::putIfAbsent);
     Map<SlowTest, String> candidates = new LinkedHashMap<>(required);
     affected().forEach(candidates::putIfAbsent);
 

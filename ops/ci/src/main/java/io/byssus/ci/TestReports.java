@@ -20,9 +20,10 @@ import javax.xml.stream.XMLStreamReader;
  * The XML reports of Surefire and Failsafe.
  *
  * @param reported the names of the reported tests, each as {@code Class} and {@code Class#method}
+ * @param skipped the skipped tests, as {@code Class#method}
  * @param failed the reports that contain a failure, even if the test passed in its rerun
  */
-record TestReports(Set<String> reported, Set<Path> failed) {
+record TestReports(Set<String> reported, Set<String> skipped, Set<Path> failed) {
   private static final Set<String> FAILURES =
       Set.of("failure", "error", "flakyFailure", "flakyError");
   private static final int MAX_PRINTED_REPORTS = 10;
@@ -31,7 +32,7 @@ record TestReports(Set<String> reported, Set<Path> failed) {
 
   /** Reads the reports of all modules of a checkout. */
   static TestReports read(Path root) throws IOException, XMLStreamException {
-    var reports = new TestReports(new HashSet<>(), new TreeSet<>());
+    var reports = new TestReports(new HashSet<>(), new TreeSet<>(), new TreeSet<>());
     var pattern = root.getFileSystem().getPathMatcher("glob:**/target/*-reports/TEST-*.xml");
     // A module is at most two levels below the root.
     try (Stream<Path> files = Files.find(root, 5, (file, attributes) -> pattern.matches(file))) {
@@ -45,12 +46,16 @@ record TestReports(Set<String> reported, Set<Path> failed) {
   private void add(Path file) throws IOException, XMLStreamException {
     try (InputStream in = Files.newInputStream(file)) {
       XMLStreamReader xml = XMLInputFactory.newFactory().createXMLStreamReader(in);
+      String test = "";
       while (xml.hasNext()) {
         String element = xml.next() == XMLStreamReader.START_ELEMENT ? xml.getLocalName() : "";
         if (element.equals("testcase")) {
           String className = xml.getAttributeValue(null, "classname").replaceAll(".*\\.|\\$.*", "");
           String method = xml.getAttributeValue(null, "name").replaceFirst("(?s)\\W.*", "");
-          reported.addAll(List.of(className, className + "#" + method));
+          test = className + "#" + method;
+          reported.addAll(List.of(className, test));
+        } else if (element.equals("skipped")) {
+          skipped.add(test);
         } else if (FAILURES.contains(element)) {
           failed.add(file);
         }

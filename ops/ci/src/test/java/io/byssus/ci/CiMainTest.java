@@ -103,8 +103,9 @@ final class CiMainTest {
     assertFalse(main().report(plan));
     assertPrinted("Selected, but without a report: UpgradeTest#fromTwo");
 
-    report("UpgradeTest", "fromTwo(Path)[1]", "");
+    report("UpgradeTest", "fromTwo(Path)[1]", "<skipped/>");
     assertTrue(main().report(plan));
+    assertPrinted("Skipped by the test itself: UpgradeTest#fromTwo");
     assertPrinted("Cut for lack of time: SignalTest");
     // Each is charged half of the time in which both classes ran.
     assertPrinted("7    20  ViewTest");

@@ -67,8 +67,9 @@ final class TestPlannerTest {
   @Test
   void theBudgetHoldsEvenIfTrailersNameEveryTest() {
     String[] all = CATALOG.tests().stream().map(SlowTest::name).toArray(String[]::new);
-    assertEquals(
-        TestPlanner.BUDGET.toSeconds() / 75, planner(1, Map.of(), all).withinBudget().size());
+    List<Selection> selected = planner(1, Map.of(), all).withinBudget();
+    assertEquals(TestPlanner.BUDGET.toSeconds() / 75, selected.size());
+    assertEquals(12, names(selected, "rotation").size());
   }
 
   @Test
