@@ -65,7 +65,7 @@
         <executions>
           <execution>
             <!-- protoc keeps the Java files of a removed message, and they no longer compile. If a .proto file or its
-                 folder has changed, this deletes all generated files, their classes and the generator's record of them. -->
+                 folder has changed, this deletes all generated files and all classes, and the plug-ins' records of them. -->
             <id>delete-stale-messages</id>
             <phase>initialize</phase>
             <goals>
@@ -76,11 +76,12 @@
                 <dependset>
                   <sources>
                     <fileset dir="${project.basedir}/src/main/protobuf"/>
+                    <fileset file="${project.basedir}/pom.xml"/>
                     <dirset dir="${project.basedir}/src/main/protobuf"/>
                   </sources>
                   <targets>
                     <fileset dir="${project.build.directory}" erroronmissingdir="false"
-                             includes="generated-sources/protobuf/** classes/io/byssus/proto/** protobuf-maven-plugin/**/incremental-build-cache/**"/>
+                             includes="generated-sources/protobuf/** classes/**/*.class maven-status/*/compile/** protobuf-maven-plugin/**/incremental-build-cache/**"/>
                   </targets>
                 </dependset>
               </target>

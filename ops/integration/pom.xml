@@ -32,6 +32,7 @@
     <module>../../replayer/node/integration.xml</module>
     <module>../../replayer/sinks/integration.xml</module>
     <module>../../replayer/changes/integration.xml</module>
+    <module>../../server/node/integration.xml</module>
     <module>../../ops/cluster/integration.xml</module>
     <module>../../ops/cli/integration.xml</module>
   </modules>
