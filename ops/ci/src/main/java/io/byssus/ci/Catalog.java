@@ -49,8 +49,8 @@ record Catalog(Map<String, String> areas, List<SlowTest> tests) {
         throw new IllegalArgumentException("area '" + area + "' is not in areas.txt");
       }
     }
-    return new SlowTest(
-        row.get(2), Integer.parseInt(row.get(1)), Integer.parseInt(row.get(0)), own);
+    int seconds = Integer.parseInt(row.get(1).replaceFirst("^~", ""));
+    return new SlowTest(row.get(2), seconds, Integer.parseInt(row.get(0)), own);
   }
 
   private static void readRows(Path file, Consumer<List<String>> reader) throws IOException {

@@ -13,19 +13,20 @@ import java.util.TreeMap;
 
 /** Selects the slow tests of a run. The result depends only on the catalog and the change. */
 final class TestPlanner {
-  static final int GROUPS = 10;
+  /** Odd, so that runs reach every group even if the step always advances by two between them. */
+  static final int GROUPS = 9;
 
   /** The time that a run may take. */
   static final Duration TARGET = Duration.ofMinutes(40);
 
   /** The estimated time of {@code mvn verify} and of the build that precedes the slow tests. */
-  static final Duration OVERHEAD = Duration.ofMinutes(12);
+  static final Duration OVERHEAD = Duration.ofMinutes(15);
 
   /** The total cost of a run's slow tests. The rest of the target is a margin. */
-  static final Duration BUDGET = Duration.ofMinutes(24);
+  static final Duration BUDGET = Duration.ofMinutes(21);
 
-  /** The total cost of a group. A run has two groups, and needs time for the change as well. */
-  static final Duration GROUP_BUDGET = Duration.ofMinutes(10);
+  /** The total cost of a group. The rest of the budget is for the change. */
+  static final Duration GROUP_BUDGET = Duration.ofMinutes(15);
 
   /** Leaves the running tests 20 minutes before CI's limit of 90. */
   static final Duration LAST_START = Duration.ofMinutes(70);
@@ -46,13 +47,10 @@ final class TestPlanner {
    */
   List<Selection> withinBudget() {
     Map<SlowTest, String> required = new LinkedHashMap<>();
-    // Two groups, because the step can advance by two between runs.
-    for (int step : List.of(change.step(), change.step() - 1)) {
-      int group = Math.floorMod(step, GROUPS);
-      catalog.tests().stream()
-          .filter(test -> test.group() == group)
-          .forEach(test -> required.putIfAbsent(test, "rotation group " + group));
-    }
+    int group = change.step() % GROUPS;
+    catalog.tests().stream()
+        .filter(test -> test.group() == group)
+        .forEach(test -> required.put(test, "rotation group " + group));
     named().forEach(required::putIfAbsent);
     Map<SlowTest, String> candidates = new LinkedHashMap<>(required);
     affected().forEach(candidates::putIfAbsent);

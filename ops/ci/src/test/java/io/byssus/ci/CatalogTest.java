@@ -82,13 +82,13 @@ final class CatalogTest {
   }
 
   @Test
-  void everyTestRunsWithinTenStepsEvenIfEverythingChangesAndEverySecondStepHasNoRun() {
+  void everyTestRunsWithinNineRunsEvenIfEverythingChangesOrTheStepAdvancesByTwo() {
     Map<String, Integer> everything =
         catalog.tests().stream()
             .collect(toMap(test -> "/" + test.className() + ".java", test -> 1, Integer::sum));
-    for (int first = 0; first < TestPlanner.GROUPS; first++) {
+    for (int stride : List.of(1, 2)) {
       Set<SlowTest> waiting = new HashSet<>(catalog.tests());
-      for (int step = first; step < first + 10; step += 2) {
+      for (int step = 0; step < 9 * stride; step += stride) {
         new TestPlanner(catalog, new Change(step, "base", everything, List.of()))
             .withinBudget()
             .forEach(each -> waiting.remove(each.test()));

@@ -44,7 +44,7 @@ final class CiMainTest {
         """
         4 60 RotatingTest store
         7 20 ViewTest views
-        7 20 SignalTest signals
+        7 ~20 SignalTest signals
         8 20 UpgradeTest#fromOne store
         8 20 UpgradeTest#fromTwo store
         """);

@@ -14,12 +14,12 @@ import org.junit.jupiter.api.Test;
 final class TestPlannerTest {
   private static final List<String> AREAS = List.of("store", "views", "signals");
 
-  /** Sixty tests of 75 seconds: six in each group, and twenty in each area. */
+  /** Sixty tests of 75 seconds: six or seven in each group, and twenty in each area. */
   private static final Catalog CATALOG =
       new Catalog(
           Map.of("families/", "signals", "families/views/", "views"),
           IntStream.range(0, 60)
-              .mapToObj(i -> new SlowTest("T" + i, 75, i % 10, List.of(AREAS.get(i % 3))))
+              .mapToObj(i -> new SlowTest("T" + i, 75, i % 9, List.of(AREAS.get(i % 3))))
               .toList());
 
   private static TestPlanner planner(int step, Map<String, Integer> lines, String... trailers) {
@@ -34,9 +34,9 @@ final class TestPlannerTest {
   }
 
   @Test
-  void withoutAChangeOnlyTheCurrentAndThePreviousGroupRun() {
+  void withoutAChangeOnlyTheGroupOfTheStepRuns() {
     assertEquals(
-        List.of("T0", "T10", "T20", "T30", "T40", "T50", "T9", "T19", "T29", "T39", "T49", "T59"),
+        List.of("T2", "T11", "T20", "T29", "T38", "T47", "T56"),
         names(planner(20, Map.of()).withinBudget(), ""));
   }
 
@@ -45,10 +45,10 @@ final class TestPlannerTest {
     var lines = Map.of("families/views/A.java", 9, "families/B.java", 90, "families/x/T3.java", 1);
     List<Selection> selected = planner(1, lines, "T6").withinBudget();
     assertEquals(List.of("T6"), names(selected, "commit trailer"));
-    assertEquals(12, names(selected, "rotation").size());
+    assertEquals(7, names(selected, "rotation").size());
     assertEquals(List.of("T3"), names(selected, "file changed"));
-    // T11 and T10 are in the rotation already.
-    assertEquals(List.of("T5", "T4", "T8", "T7", "T14"), names(selected, "area"));
+    // T10 is in the rotation already.
+    assertEquals(List.of("T5", "T4", "T8", "T7", "T11", "T14", "T13"), names(selected, "area"));
     assertEquals(TestPlanner.BUDGET.toSeconds() / 75, selected.size());
   }
 
@@ -69,7 +69,7 @@ final class TestPlannerTest {
     String[] all = CATALOG.tests().stream().map(SlowTest::name).toArray(String[]::new);
     List<Selection> selected = planner(1, Map.of(), all).withinBudget();
     assertEquals(TestPlanner.BUDGET.toSeconds() / 75, selected.size());
-    assertEquals(12, names(selected, "rotation").size());
+    assertEquals(7, names(selected, "rotation").size());
   }
 
   @Test

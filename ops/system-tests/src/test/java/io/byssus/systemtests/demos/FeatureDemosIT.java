@@ -6,23 +6,48 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs each demo in its own process, so that the test also checks how that process exits. */
+/**
+ * Runs each demo in its own process, so that the test also checks how that process exits. Each has
+ * its own method, so that CI can select it.
+ */
 @Tag("slow")
 final class FeatureDemosIT {
   @TempDir private Path folder;
 
-  @ParameterizedTest
-  @ValueSource(strings = {"planners", "changes", "views", "signals", "backup", "ingestion"})
-  void allChecksPass(String demo) throws IOException {
-    DemoProcess.assertPasses(folder, demo);
+  @Test
+  void thePlannersDemoPasses() throws IOException {
+    DemoProcess.assertPasses(folder, "planners");
   }
 
   @Test
-  void allChecksOfTheMergeQueuePass() throws IOException {
+  void theChangesDemoPasses() throws IOException {
+    DemoProcess.assertPasses(folder, "changes");
+  }
+
+  @Test
+  void theViewsDemoPasses() throws IOException {
+    DemoProcess.assertPasses(folder, "views");
+  }
+
+  @Test
+  void theSignalsDemoPasses() throws IOException {
+    DemoProcess.assertPasses(folder, "signals");
+  }
+
+  @Test
+  void theBackupDemoPasses() throws IOException {
+    DemoProcess.assertPasses(folder, "backup");
+  }
+
+  @Test
+  void theIngestionDemoPasses() throws IOException {
+    DemoProcess.assertPasses(folder, "ingestion");
+  }
+
+  @Test
+  void theMergeQueueDemoPasses() throws IOException {
     Program.GIT.require();
-    allChecksPass("merge-queue");
+    DemoProcess.assertPasses(folder, "merge-queue");
   }
 }
