@@ -2,15 +2,14 @@ package io.byssus.replayer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.byssus.clustermap.health.SkippedChanges;
+import io.byssus.replayer.StoredWarnings.Gap;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.TopicSpec;
 import io.byssus.runtime.kafka.Topics;
 import java.time.Clock;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Collection;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,9 +46,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A record's key is {@code GROUP TOPIC TOPIC_ID PARTITION} and its value {@code OFFSET
  * METADATA}, in UTF-8. The id keeps the offsets of a deleted topic from being applied to a new one
- * of the same name, even if a running consumer has committed them to the group. Offsets that Kafka
- * deleted unread are stored as {@code #gap GROUP TOPIC-PARTITION START} with the value {@code END
- * FOUND_MS}, so that the warning outlasts a restart. Thread-safe; holds no client between calls.
+ * of the same name, even if a running consumer has committed them to the group. The topic also
+ * holds {@link StoredWarnings}, which every {@link #restore} loads, so they outlast restarts and
+ * changes of owner. Thread-safe; holds no client between calls.
  */
 public final class OffsetBackup {
   private static final Logger log = LoggerFactory.getLogger(OffsetBackup.class);
@@ -57,10 +56,6 @@ public final class OffsetBackup {
   /** Closing a consumer waits for its last fetch, which finds no records. */
   private static final Map<String, Integer> SCAN_SETTINGS = Map.of("fetch.max.wait.ms", 10);
 
-  /** No group's name starts like this. */
-  private static final String GAP = "#gap ";
-
-  private static final Duration WARNING_LIFETIME = Duration.ofDays(7);
   private static final Clock CLOCK = Clock.systemUTC();
   private static final int RETENTION_CHECK_TIMEOUT_MILLIS = 2_000;
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
@@ -70,7 +65,7 @@ public final class OffsetBackup {
   private final TopicSpec topic;
   private final TopicPartition copy;
   private final Map<TopicPartition, Uuid> topicIds = new ConcurrentHashMap<>();
-  private final Map<String, Gap> gaps = new ConcurrentHashMap<>();
+  private final StoredWarnings warnings = new StoredWarnings();
 
   /**
    * The copy of a committed offset.
@@ -78,16 +73,6 @@ public final class OffsetBackup {
    * @param timestampMs when it was written
    */
   public record Saved(OffsetAndMetadata offset, long timestampMs) {}
-
-  /** Offsets that Kafka deleted before a group read them; {@code end} is exclusive. */
-  private record Gap(String group, String partition, long start, long end, long foundMs) {
-    @Override
-    public String toString() {
-      return ("Kafka deleted offsets %d to %d of %s before group %s read them (detected at %s), so"
-              + " results may be incomplete; raise the topic's retention")
-          .formatted(start, end - 1, partition, group, Instant.ofEpochSecond(foundMs / 1_000));
-    }
-  }
 
   /**
    * Does not connect to Kafka yet.
@@ -143,7 +128,7 @@ public final class OffsetBackup {
     try (Topics topics = kafka.topics(clusterName)) {
       identify(topics, assigned);
       Map<String, Saved> saved = read(topics);
-      saved.forEach((key, value) -> loadGap(key, value.offset()));
+      saved.forEach((key, value) -> warnings.load(key, value.offset()));
       ListOffsetsResult earliest =
           topics
               .admin()
@@ -261,25 +246,39 @@ public final class OffsetBackup {
    * @throws KafkaException if the warning could not be stored; the group must not skip them then
    */
   public void checkRetained(String group, TopicPartition partition, long next, long earliest) {
-    String key = GAP + group + " " + partition + " " + next;
-    Gap known = gaps.get(key);
-    if (next >= earliest || (known != null && known.end() >= earliest)) {
-      return;
-    }
     var gap = new Gap(group, partition.toString(), next, earliest, CLOCK.millis());
-    log.warn("{}", gap);
-    var value = new OffsetAndMetadata(earliest, String.valueOf(gap.foundMs()));
+    if (next < earliest && !warnings.covers(gap)) {
+      log.warn("{}", gap.skipped("").warning());
+      store(gap.key(), gap.value());
+    }
+  }
+
+  /**
+   * Stores a warning, which {@link #warnings} then returns.
+   *
+   * @throws KafkaException if that fails; the caller must not skip the changes then
+   */
+  public void addWarning(SkippedChanges skipped) {
+    log.warn("{}: {}", copy.topic(), skipped.warning());
+    try (Topics topics = kafka.topics(clusterName)) {
+      topics.create(List.of(topic));
+    }
+    store(StoredWarnings.key(skipped), new OffsetAndMetadata(0));
+  }
+
+  private void store(String key, OffsetAndMetadata value) {
     try (Producer<byte[], byte[]> producer = kafka.producer(copy.topic() + ".gap", Map.of())) {
       Topics.get(producer.send(record(key, value)), "store a warning in " + copy.topic());
     }
-    gaps.put(key, gap);
+    warnings.load(key, value);
   }
 
-  private void loadGap(String key, OffsetAndMetadata value) {
-    if (key.startsWith(GAP)) {
-      String[] parts = key.substring(GAP.length()).split(" ", -1);
-      long foundMs = Long.parseLong(value.metadata());
-      gaps.put(key, new Gap(parts[0], parts[1], Long.parseLong(parts[2]), value.offset(), foundMs));
+  /** Loads the stored warnings, for a caller that does not {@link #restore} offsets. */
+  public void loadWarnings() {
+    try (Topics topics = kafka.topics(clusterName)) {
+      if (topics.describe(copy.topic()).isPresent()) {
+        read(topics).forEach((key, value) -> warnings.load(key, value.offset()));
+      }
     }
   }
 
@@ -340,28 +339,14 @@ public final class OffsetBackup {
     }
   }
 
-  /** One line about the records that were found deleted unread in the last week; else empty. */
+  /** The warnings about the changes that were skipped in the last week. Does not block. */
   public List<String> warnings() {
-    List<Gap> recent = recentGaps();
-    if (recent.isEmpty()) {
-      return List.of();
-    }
-    Gap last = Collections.max(recent, Comparator.comparingLong(Gap::foundMs));
-    return List.of(
-        recent.size() == 1
-            ? last.toString()
-            : "%s (%d such gaps, with %d offsets in total)"
-                .formatted(last, recent.size(), deletedUnread()));
+    return warnings.shown(CLOCK.millis());
   }
 
-  /** The number of offsets that {@link #warnings} is about. */
+  /** The number of offsets that were found deleted unread in the last week. */
   public long deletedUnread() {
-    return recentGaps().stream().mapToLong(gap -> gap.end() - gap.start()).sum();
-  }
-
-  private List<Gap> recentGaps() {
-    long since = CLOCK.millis() - WARNING_LIFETIME.toMillis();
-    return gaps.values().stream().filter(gap -> gap.foundMs() > since).toList();
+    return warnings.deletedUnread(CLOCK.millis());
   }
 
   private Map<String, Saved> read(Topics topics) {

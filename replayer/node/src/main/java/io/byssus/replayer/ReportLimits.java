@@ -1,5 +1,6 @@
 package io.byssus.replayer;
 
+import io.byssus.clustermap.health.SkippedChanges;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.runtime.secrets.Secrets;
@@ -10,12 +11,15 @@ import java.util.List;
 
 /**
  * Keeps reports small and free of secrets: they go with every heartbeat, and errors may hold whole
- * stack traces.
+ * stack traces. A report states what it omits, and keeps all warnings about {@link SkippedChanges}.
  */
 final class ReportLimits {
   static final int MAX_PARTS = 200;
-  static final int MOST_WARNINGS = 50;
+  static final int MAX_WARNINGS = 50;
   static final int MAX_TEXT_LENGTH = 1_000;
+
+  /** Room for the note that ends a shortened text. */
+  private static final int MAX_NOTE_LENGTH = 30;
 
   /** The few parts that are not named after a table, then errors, warnings and the highest lag. */
   private static final Comparator<PartStatus> BY_IMPORTANCE =
@@ -43,8 +47,20 @@ final class ReportLimits {
         .setProgress(cut(part.getProgress()))
         .clearWarnings()
         .addAllWarnings(
-            part.getWarningsList().stream().limit(MOST_WARNINGS).map(ReportLimits::cut).toList())
+            limitWarnings(part.getWarningsList()).stream().map(ReportLimits::cut).toList())
         .build();
+  }
+
+  /** Keeps the warnings about skipped changes and the first {@link #MAX_WARNINGS} others. */
+  private static List<String> limitWarnings(List<String> warnings) {
+    List<String> kept = new ArrayList<>();
+    List<String> others = new ArrayList<>();
+    warnings.forEach(warning -> (SkippedChanges.isWarning(warning) ? kept : others).add(warning));
+    others.stream().limit(MAX_WARNINGS).forEach(kept::add);
+    if (others.size() > MAX_WARNINGS) {
+      kept.add("further warnings that are not shown: " + (others.size() - MAX_WARNINGS));
+    }
+    return kept;
   }
 
   /** Replaces the least important parts with their sum, so that totals stay correct. */
@@ -60,6 +76,8 @@ final class ReportLimits {
             .setPart(rest.size() + " more parts")
             .setRunning(rest.stream().allMatch(PartStatus::getRunning))
             .setError(rest.get(0).getError())
+            .addAllWarnings(
+                rest.stream().flatMap(part -> part.getWarningsList().stream()).distinct().toList())
             .setRecords(rest.stream().mapToLong(PartStatus::getRecords).sum())
             .setLagRecords(rest.stream().mapToLong(PartStatus::getLagRecords).sum())
             .setRecordsPerSecond(rest.stream().mapToDouble(PartStatus::getRecordsPerSecond).sum())
@@ -69,6 +87,10 @@ final class ReportLimits {
 
   private static String cut(String whole) {
     String text = Secrets.redact(whole);
-    return text.length() <= MAX_TEXT_LENGTH ? text : text.substring(0, MAX_TEXT_LENGTH - 1) + "…";
+    if (text.length() <= MAX_TEXT_LENGTH) {
+      return text;
+    }
+    int end = MAX_TEXT_LENGTH - MAX_NOTE_LENGTH;
+    return text.substring(0, end) + "… (" + (text.length() - end) + " more characters)";
   }
 }

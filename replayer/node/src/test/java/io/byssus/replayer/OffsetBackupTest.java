@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.clustermap.health.SkippedChanges;
 import io.byssus.kafka.EmbeddedKafka;
 import io.byssus.kafka.StockBrokers;
 import io.byssus.runtime.kafka.KafkaClients;
@@ -13,6 +14,7 @@ import io.byssus.runtime.kafka.TopicSpec;
 import io.byssus.runtime.kafka.Topics;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -222,6 +224,20 @@ final class OffsetBackupTest {
     try (var member = new Member("trimmed")) {
       String warnings = member.backup.warnings().toString();
       assertTrue(warnings.contains("offsets 2 to 5 of trimmed-0"), warnings);
+    }
+  }
+
+  @Test
+  void aWarningAboutSkippedChangesReachesTheNextOwner() {
+    fill("skipping");
+    long nowMs = Clock.systemUTC().millis();
+    var skipped = new SkippedChanges(nowMs - 60_000, nowMs, "the source stopped");
+    try (var member = new Member("skipping")) {
+      member.backup.addWarning(skipped);
+      assertEquals(List.of(skipped.warning()), member.backup.warnings());
+    }
+    try (var member = new Member("skipping")) {
+      assertEquals(List.of(skipped.warning()), member.backup.warnings());
     }
   }
 

@@ -2,12 +2,57 @@ package io.byssus.replayer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.byssus.clustermap.health.SkippedChanges;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.internal.v1.GenerationReport;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ReportLimitsTest {
+  private static final String SKIPPED = new SkippedChanges(1, 2, "a reason").warning();
+
+  @Test
+  void omittedWarningsAreCountedAndNoneIsAboutSkippedChanges() {
+    var report = GenerationReport.newBuilder();
+    PartStatus.Builder part = report.addPartsBuilder().setPart("capture");
+    for (int i = 0; i < 57; i++) {
+      part.addWarnings("warning " + i);
+    }
+    part.addWarnings(SKIPPED);
+
+    List<String> warnings = ReportLimits.keep(report).getParts(0).getWarningsList();
+
+    assertEquals(List.of(SKIPPED, "warning 0"), warnings.subList(0, 2));
+    assertEquals(
+        List.of("warning 49", "further warnings that are not shown: 7"),
+        warnings.subList(50, warnings.size()));
+  }
+
+  @Test
+  void theWarningsOfOmittedPartsAreKeptOrCounted() {
+    var report = GenerationReport.newBuilder();
+    for (int i = 0; i < 260; i++) {
+      report.addPartsBuilder().setPart("shop.t" + i).setError("an error").addWarnings("w" + i);
+    }
+    report.addPartsBuilder().setPart("shop.last").addWarnings(SKIPPED);
+
+    List<String> warnings = ReportLimits.keep(report).getParts(199).getWarningsList();
+
+    assertEquals(SKIPPED, warnings.get(0));
+    assertEquals("further warnings that are not shown: 11", warnings.get(51));
+  }
+
+  @Test
+  void aShortenedTextStatesHowMuchIsOmitted() {
+    var report = GenerationReport.newBuilder();
+    report.addPartsBuilder().setError("x".repeat(1_000)).addWarnings("x".repeat(1_001));
+
+    PartStatus part = ReportLimits.keep(report).getParts(0);
+
+    assertEquals("x".repeat(1_000), part.getError());
+    assertEquals("x".repeat(970) + "… (31 more characters)", part.getWarnings(0));
+  }
+
   @Test
   void aLongReportKeepsItsProblemsAndItsTotals() {
     var report = GenerationReport.newBuilder();

@@ -11,6 +11,7 @@ import io.byssus.proto.definitions.v1.GenerationProblemKind;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.definitions.v1.PartStatus;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -32,6 +33,9 @@ public final class DefinitionHealth {
   public static final String ABANDONED_PART = "abandoned slot";
 
   private static final int MAX_NAMED = 5;
+
+  /** Notes with this state are named first, because they report a loss. */
+  private static final String GAP = "has a gap";
 
   private DefinitionHealth() {}
 
@@ -64,7 +68,11 @@ public final class DefinitionHealth {
     for (Severity severity : List.of(Severity.RISK, Severity.NOTE)) {
       List<Problem> found = problems.stream().filter(each -> each.severity() == severity).toList();
       List<Problem> named =
-          found.stream().filter(each -> !each.of().getName().isEmpty()).limit(MAX_NAMED).toList();
+          found.stream()
+              .filter(each -> !each.of().getName().isEmpty())
+              .sorted(Comparator.comparing(each -> !each.text().startsWith(GAP)))
+              .limit(MAX_NAMED)
+              .toList();
       for (Problem problem : named) {
         String name = problem.of().getKind() + " " + problem.of().getName();
         findings.add(
@@ -117,6 +125,7 @@ public final class DefinitionHealth {
               case ALERTING -> "exceeds a limit";
               case LAGGING -> "is lagging";
               case AWAITING_TAKE_OVER -> "waits for a take-over";
+              case SKIPPED_CHANGES -> GAP;
               default -> "has an error";
             };
         String which = removing ? "deleted" : "new";

@@ -266,6 +266,7 @@ class ClusterHealthTest {
     "SERVING, WITHHOLDING, RISK, withholds a table",
     "SERVING, DEGRADED, NOTE, has an error",
     "SERVING, LAGGING, NOTE, is lagging",
+    "SERVING, SKIPPED_CHANGES, NOTE, has a gap",
     "KEPT, ABANDONED_SLOT, RISK, has an abandoned slot",
     "BUILDING, AWAITING_TAKE_OVER, RISK, waits for a take-over in its new generation 7",
     "REMOVING, AWAITING_TAKE_OVER, NOTE, waits for a take-over in its deleted generation 7",

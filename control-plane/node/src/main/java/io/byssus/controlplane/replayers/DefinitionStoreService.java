@@ -235,15 +235,29 @@ public final class DefinitionStoreService implements BindableService {
                         .setPart("names")
                         .setError(String.join("; ", obstacles))));
       }
-      int bytes = 0;
-      for (GenerationStatus status : reports.status(generation.getNumber())) {
-        bytes += status.getSerializedSize();
-        if (bytes > MOST_STATUS_BYTES) {
-          break;
-        }
-        generation.addStatus(status);
-      }
+      addStatus(generation, reports.status(generation.getNumber()));
     }
     return whole.build();
+  }
+
+  /** Adds the reports that fit, and of the others only their warnings about skipped changes. */
+  private static void addStatus(Generation.Builder generation, List<GenerationStatus> reports) {
+    int bytes = 0;
+    for (int i = 0; i < reports.size(); i++) {
+      bytes += reports.get(i).getSerializedSize();
+      if (bytes > MOST_STATUS_BYTES) {
+        generation
+            .addStatusBuilder()
+            .addPartsBuilder()
+            .setPart("omitted reports")
+            .setRunning(true)
+            .addAllWarnings(ProblemDetector.skippedChanges(reports.subList(i, reports.size())))
+            .addWarnings(
+                "the reports of %d replayers are not shown, because the status exceeds %d bytes"
+                    .formatted(reports.size() - i, MOST_STATUS_BYTES));
+        return;
+      }
+      generation.addStatus(reports.get(i));
+    }
   }
 }

@@ -1,6 +1,7 @@
 package io.byssus.controlplane.replayers;
 
 import io.byssus.clustermap.health.DefinitionHealth;
+import io.byssus.clustermap.health.SkippedChanges;
 import io.byssus.controlplane.state.GenerationReports;
 import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.proto.definitions.v1.GenerationProblem;
@@ -38,6 +39,13 @@ final class ProblemDetector {
   private static final Set<String> SELF_EXPLAINING_PARTS =
       Set.of(DefinitionHealth.ABANDONED_PART, DefinitionHealth.TAKE_OVER_PART);
 
+  /** These are never transient. */
+  private static final Set<GenerationProblemKind> IMMEDIATE_KINDS =
+      Set.of(
+          GenerationProblemKind.WITHHOLDING,
+          GenerationProblemKind.AWAITING_TAKE_OVER,
+          GenerationProblemKind.SKIPPED_CHANGES);
+
   private Map<Key, Sighting> sightings = Map.of();
   private volatile Map<Integer, List<GenerationProblem>> lasting = Map.of();
 
@@ -58,10 +66,7 @@ final class ProblemDetector {
           Key key = new Key(number, problem.getKey());
           long since = sightings.containsKey(key) ? sightings.get(key).sinceNanos() : nowNanos;
           next.put(key, new Sighting(since, problem.getValue()));
-          // These two last until an operator acts.
-          if (key.kind() == GenerationProblemKind.WITHHOLDING
-              || key.kind() == GenerationProblemKind.AWAITING_TAKE_OVER
-              || nowNanos - since >= MIN_DURATION_NANOS) {
+          if (IMMEDIATE_KINDS.contains(key.kind()) || nowNanos - since >= MIN_DURATION_NANOS) {
             var shown =
                 GenerationProblem.newBuilder().setKind(key.kind()).setDetail(problem.getValue());
             found.computeIfAbsent(number, absent -> new ArrayList<>()).add(shown.build());
@@ -111,7 +116,22 @@ final class ProblemDetector {
     if (serving && !problems.containsKey(GenerationProblemKind.FAILING)) {
       lag(parts).ifPresent(lag -> problems.put(GenerationProblemKind.LAGGING, lag));
     }
+    List<String> skipped = serving ? skippedChanges(reports) : List.of();
+    if (!skipped.isEmpty()) {
+      String more = skipped.size() > 1 ? " (and " + (skipped.size() - 1) + " more)" : "";
+      problems.put(GenerationProblemKind.SKIPPED_CHANGES, skipped.get(0) + more);
+    }
     return problems;
+  }
+
+  /** The distinct warnings about skipped changes in some reports. */
+  static List<String> skippedChanges(List<GenerationStatus> reports) {
+    return reports.stream()
+        .flatMap(each -> each.getPartsList().stream())
+        .flatMap(part -> part.getWarningsList().stream())
+        .filter(SkippedChanges::isWarning)
+        .distinct()
+        .toList();
   }
 
   private static GenerationProblemKind classify(String kind, PartStatus part, boolean removing) {

@@ -2,6 +2,7 @@ package io.byssus.controlplane.replayers;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.byssus.clustermap.health.SkippedChanges;
 import io.byssus.controlplane.state.GenerationReports;
 import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.proto.definitions.v1.GenerationState;
@@ -84,6 +85,20 @@ final class ProblemDetectorTest {
     assertEquals("AWAITING_TAKE_OVER why", at(0, failed("take-over", "why")));
     generation.setState(GenerationState.REMOVING).setFrozen(true);
     assertEquals("AWAITING_TAKE_OVER why", at(1, failed("take-over", "why")));
+  }
+
+  @Test
+  void skippedChangesOfAServingGenerationAreReportedAtOnce() {
+    String first = new SkippedChanges(1, 2, "a").warning();
+    String second = new SkippedChanges(1, 2, "b").warning();
+    PartStatus.Builder warned = running("capture").addWarnings("other").addWarnings(first);
+    assertEquals("SKIPPED_CHANGES " + first, at(0, warned, warned));
+    assertEquals(
+        "SKIPPED_CHANGES " + first + " (and 1 more)",
+        at(1, warned, running("rows").addWarnings(second)));
+    assertEquals("", at(2, running("capture").addWarnings("other")));
+    generation.setState(GenerationState.BUILDING);
+    assertEquals("", at(3, warned));
   }
 
   @Test

@@ -1,0 +1,39 @@
+package io.byssus.clustermap.health;
+
+import java.time.Duration;
+import java.time.Instant;
+
+/**
+ * A period whose changes a definition may have skipped. If a part reports its {@link #warning},
+ * {@code admin status} lists it, and no limit on reports omits it.
+ *
+ * @param fromMs the start of the period; 0 if it is unknown
+ * @param toMs the end of the period
+ * @param reason the cause and the next step, on one line
+ */
+public record SkippedChanges(long fromMs, long toMs, String reason) {
+  /** How long the warning is shown after the end of its period. */
+  public static final Duration LIFETIME = Duration.ofDays(7);
+
+  private static final String PREFIX = "changes may have been skipped ";
+
+  /** Whether a part's warning is a {@link #warning}. */
+  public static boolean isWarning(String warning) {
+    return warning.startsWith(PREFIX);
+  }
+
+  /** Whether the warning is still shown. */
+  public boolean isShown(long nowMs) {
+    return nowMs < toMs + LIFETIME.toMillis();
+  }
+
+  /** The text for a part's warnings. The period is widened to whole seconds. */
+  public String warning() {
+    Instant to = Instant.ofEpochSecond((toMs + 999) / 1_000);
+    String period =
+        fromMs == 0
+            ? "before " + to
+            : "between " + Instant.ofEpochSecond(fromMs / 1_000) + " and " + to;
+    return PREFIX + period + ": " + reason + ". This warning ends a week after that period";
+  }
+}

@@ -1,0 +1,114 @@
+package io.byssus.replayer;
+
+import io.byssus.clustermap.health.SkippedChanges;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+
+/**
+ * The warnings about skipped changes in the topic of an {@link OffsetBackup}. Earlier releases
+ * ignore unknown keys, but require the form of an offset in every value. Thread-safe.
+ *
+ * <pre>
+ * #gap GROUP TOPIC-PARTITION START    END FOUND_MS    offsets that Kafka deleted unread
+ * #skipped FROM_MS TO_MS REASON       0               any other {@link SkippedChanges}
+ * </pre>
+ */
+final class StoredWarnings {
+  /** No group's name starts like these. */
+  private static final String GAP = "#gap ";
+
+  private static final String SKIPPED = "#skipped ";
+
+  private final Map<String, Gap> gaps = new ConcurrentHashMap<>();
+  private final Map<String, SkippedChanges> periods = new ConcurrentHashMap<>();
+
+  /** Offsets that Kafka deleted before a group read them; {@code end} is exclusive. */
+  record Gap(String group, String partition, long start, long end, long foundMs) {
+    String key() {
+      return GAP + group + " " + partition + " " + start;
+    }
+
+    OffsetAndMetadata value() {
+      return new OffsetAndMetadata(end, String.valueOf(foundMs));
+    }
+
+    /** The times of deleted records are unknown. */
+    SkippedChanges skipped(String summary) {
+      return new SkippedChanges(
+          0,
+          foundMs,
+          ("Kafka deleted offsets %d to %d of %s before group %s read them%s, so results may be"
+                  + " incomplete; raise the topic's retention")
+              .formatted(start, end - 1, partition, group, summary));
+    }
+  }
+
+  static String key(SkippedChanges period) {
+    return SKIPPED + period.fromMs() + " " + period.toMs() + " " + period.reason();
+  }
+
+  /** Adds a record of the topic, if it is a warning. */
+  void load(String key, OffsetAndMetadata value) {
+    if (key.startsWith(GAP)) {
+      String[] parts = key.substring(GAP.length()).split(" ", -1);
+      long foundMs = Long.parseLong(value.metadata());
+      gaps.put(key, new Gap(parts[0], parts[1], Long.parseLong(parts[2]), value.offset(), foundMs));
+    } else if (key.startsWith(SKIPPED)) {
+      String[] parts = key.substring(SKIPPED.length()).split(" ", 3);
+      periods.put(
+          key, new SkippedChanges(Long.parseLong(parts[0]), Long.parseLong(parts[1]), parts[2]));
+    }
+  }
+
+  boolean covers(Gap gap) {
+    Gap known = gaps.get(gap.key());
+    return known != null && known.end() >= gap.end();
+  }
+
+  /** One warning for each period, and one for all gaps. */
+  List<String> shown(long nowMs) {
+    List<SkippedChanges> all = mergedPeriods();
+    List<Gap> recent = recentGaps(nowMs);
+    if (!recent.isEmpty()) {
+      String summary =
+          " (%d such gaps, with %d offsets in total)"
+              .formatted(recent.size(), deletedUnread(nowMs));
+      Gap last = Collections.max(recent, Comparator.comparingLong(Gap::foundMs));
+      all.add(last.skipped(recent.size() == 1 ? "" : summary));
+    }
+    return all.stream().filter(one -> one.isShown(nowMs)).map(SkippedChanges::warning).toList();
+  }
+
+  /** Each replayer stores its own period for one incident, so those that overlap are merged. */
+  private List<SkippedChanges> mergedPeriods() {
+    List<SkippedChanges> sorted = new ArrayList<>(periods.values());
+    sorted.sort(
+        Comparator.comparing(SkippedChanges::reason).thenComparingLong(SkippedChanges::fromMs));
+    List<SkippedChanges> merged = new ArrayList<>();
+    for (SkippedChanges next : sorted) {
+      SkippedChanges last = merged.isEmpty() ? null : merged.get(merged.size() - 1);
+      if (last != null && last.reason().equals(next.reason()) && next.fromMs() <= last.toMs()) {
+        merged.set(
+            merged.size() - 1,
+            new SkippedChanges(last.fromMs(), Math.max(last.toMs(), next.toMs()), last.reason()));
+      } else {
+        merged.add(next);
+      }
+    }
+    merged.sort(Comparator.comparingLong(SkippedChanges::toMs).reversed());
+    return merged;
+  }
+
+  long deletedUnread(long nowMs) {
+    return recentGaps(nowMs).stream().mapToLong(gap -> gap.end() - gap.start()).sum();
+  }
+
+  private List<Gap> recentGaps(long nowMs) {
+    return gaps.values().stream().filter(gap -> gap.skipped("").isShown(nowMs)).toList();
+  }
+}
