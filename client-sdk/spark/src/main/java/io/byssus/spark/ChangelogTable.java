@@ -10,6 +10,7 @@ import io.byssus.spark.IcebergTable.Snapshot;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,6 +41,9 @@ final class ChangelogTable {
           + " timestamp, is_event boolean, generation int, partition int, offset bigint,"
           + " snapshot_begin bigint, loaded_at timestamp";
 
+  private static final List<String> COLUMN_NAMES =
+      List.of(StructType.fromDDL(COLUMNS).fieldNames());
+
   /** Kafka keeps the deletions of a table for seven days. */
   private static final Duration MAX_CURSOR_AGE = Duration.ofDays(6);
 
@@ -47,7 +51,6 @@ final class ChangelogTable {
   private static final int MAX_BUFFERED_BYTES = 32 << 20;
   private static final int ROW_OVERHEAD_BYTES = 300;
 
-  private final SparkSession spark;
   private final IcebergTable table;
   private final List<Row> buffer = new ArrayList<>();
   private long bufferedBytes;
@@ -57,7 +60,6 @@ final class ChangelogTable {
   private Instant readAt;
 
   ChangelogTable(SparkSession spark, String target, String origin) {
-    this.spark = spark;
     this.table = new IcebergTable(spark, target + SUFFIX);
     table.claim(origin, COLUMNS, "days(loaded_at)");
   }
@@ -135,7 +137,7 @@ final class ChangelogTable {
           RowFactory.create(
               ++sequence,
               op(change),
-              change.key().isEmpty() ? null : JsonFields.texts(change.key()),
+              change.key().isEmpty() ? null : Arrays.asList(JsonFields.texts(change.key())),
               Strings.emptyToNull(change.before()),
               Strings.emptyToNull(change.after()),
               change.committed(),
@@ -179,12 +181,7 @@ final class ChangelogTable {
   void commit(String cursor) {
     var progress =
         Map.of(CURSOR, cursor, SEQUENCE, Long.toString(sequence), READ_AT, readAt.toString());
-    // Replaces nothing, but fails if another run has written these numbers.
-    table.overwrite(
-        spark.createDataFrame(buffer, StructType.fromDDL(COLUMNS)),
-        col("sequence").gt(sequence - buffer.size()),
-        base,
-        progress);
+    table.append(new LocalRows(COLUMN_NAMES, buffer), base, progress);
     base =
         table.history().snapshots().stream()
             .filter(one -> one.summary().entrySet().containsAll(progress.entrySet()))

@@ -38,9 +38,12 @@ final class CurrentTable {
           + " partition: int, offset: bigint>, byssus_unreadable array<string>";
   private static final String IS_ROW = "op in ('write', 'delete')";
 
-  /** A view stores an error in place of a document that it cannot build. Its fields are no data. */
+  /** A view marks a document that it could not build completely. Its fields are no data. */
   private static final String WITHOUT_ERROR =
-      "if(startswith(after, '{\"byssus_error\":'), null, after)";
+      """
+      if(contains(after, '"byssus_error":')
+        and get_json_object(after, '$.byssus_error') in ('ROW_TOO_LARGE', 'DOCUMENT_FAILED'), null, after)
+      """;
 
   /** Whether the change {@code c} of a whole table removes the row {@code r}. */
   private static final String REMOVES =

@@ -6,18 +6,21 @@ import com.google.common.base.Throwables;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.iceberg.AppendFiles;
+import org.apache.iceberg.SnapshotAncestryValidator;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.TableProperties;
 import org.apache.iceberg.exceptions.CommitFailedException;
 import org.apache.iceberg.exceptions.ValidationException;
 import org.apache.iceberg.spark.Spark3Util;
 import org.apache.iceberg.util.SnapshotUtil;
-import org.apache.spark.sql.Column;
 import org.apache.spark.sql.DataFrameWriterV2;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -227,34 +230,53 @@ final class IcebergTable {
   }
 
   /**
+   * Commits an {@code append} snapshot, which incremental readers require, even if there are no
+   * rows. Fails if another writer has set one of these properties since {@code base}, or if {@code
+   * base} was rolled back. Other commits, such as compactions, do not conflict.
+   */
+  void append(LocalRows rows, Optional<Snapshot> base, Map<String, String> summary) {
+    Table table = load();
+    AppendFiles append = table.newAppend();
+    rows.write(table).forEach(append::appendFile);
+    summary.forEach(append::set);
+    append.validateWith(new NoOtherWriter(name, base.map(Snapshot::id), summary.keySet())).commit();
+  }
+
+  private record NoOtherWriter(String table, Optional<Long> base, Set<String> properties)
+      implements SnapshotAncestryValidator {
+    @Override
+    public boolean validate(Iterable<org.apache.iceberg.Snapshot> ancestors) {
+      for (var snapshot : ancestors) {
+        if (base.equals(Optional.of(snapshot.snapshotId()))) {
+          return true;
+        }
+        if (!Collections.disjoint(snapshot.summary().keySet(), properties)) {
+          return false;
+        }
+      }
+      return base.isEmpty();
+    }
+
+    @Override
+    public String errorMessage() {
+      return table + " was rolled back or written by another job; run only one job for a table";
+    }
+  }
+
+  /**
    * Replaces the partitions that the rows belong to. Commits nothing if there are no rows.
    *
    * @param base the write fails if one of the partitions has changed since this snapshot
    */
   void overwrite(Dataset<Row> rows, Optional<Snapshot> base, Map<String, String> summary) {
-    try {
-      serializable(rows, base, summary).overwritePartitions();
-    } catch (NoSuchTableException e) {
-      throw dropped(e);
-    }
-  }
-
-  /**
-   * Replaces the rows that match a condition. Fails if such rows were written after {@code base}.
-   */
-  void overwrite(
-      Dataset<Row> rows, Column condition, Optional<Snapshot> base, Map<String, String> summary) {
-    try {
-      serializable(rows, base, summary).overwrite(condition);
-    } catch (NoSuchTableException e) {
-      throw dropped(e);
-    }
-  }
-
-  private DataFrameWriterV2<Row> serializable(
-      Dataset<Row> rows, Optional<Snapshot> base, Map<String, String> summary) {
     DataFrameWriterV2<Row> writer = writer(rows, summary).option("isolation-level", "serializable");
-    return base.map(from -> writer.option("validate-from-snapshot-id", from.id())).orElse(writer);
+    try {
+      base.map(from -> writer.option("validate-from-snapshot-id", from.id()))
+          .orElse(writer)
+          .overwritePartitions();
+    } catch (NoSuchTableException e) {
+      throw dropped(e);
+    }
   }
 
   /** Replaces the columns and rows atomically. */

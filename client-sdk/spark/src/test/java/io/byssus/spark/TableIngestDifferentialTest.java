@@ -19,7 +19,11 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import org.apache.iceberg.exceptions.ValidationException;
+import org.apache.iceberg.spark.Spark3Util;
+import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Encoders;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.streaming.Trigger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -110,7 +114,7 @@ final class TableIngestDifferentialTest {
     Stage.expireSnapshots(name + "_changes");
 
     add(ChangeKind.WRITTEN, 0, "[1]", "{\"Name\":\"b\",\"n\":7}", 0);
-    add(ChangeKind.WRITTEN, 0, "[2]", "{\"byssus_error\":\"ROW_TOO_LARGE\",\"n\":1}", 0);
+    add(ChangeKind.WRITTEN, 0, "[2]", "{\"n\":1,\"byssus_error\":\"ROW_TOO_LARGE\"}", 0);
     add(ChangeKind.SNAPSHOT_ENDED, 0, "", "", 0);
     try (Trap trap = Trap.set("merged the changes", () -> new ValidationException("conflict"))) {
       new Schedule(Optional.empty(), Optional.empty()).follow(() -> load(name, Instant.now()));
@@ -127,6 +131,76 @@ final class TableIngestDifferentialTest {
     add(ChangeKind.SNAPSHOT_ENDED, 0, "", "", 0);
     load(name, Instant.now());
     assertEquals(List.of("{c, bigint}"), select("name, typeof(n)", name));
+  }
+
+  @Test
+  void incrementalReadersGetEveryChangeEvenWithoutColumnBounds() throws Exception {
+    String name = "lake.tables.followed";
+    var spark = Stage.session();
+    var table = new IcebergTable(spark, name + "_changes");
+    append(run(name), 1);
+    long first = table.history().current().orElseThrow().id();
+    table.setProperty("write.metadata.metrics.default", "none");
+    spark.sql("alter table " + table + " add column note string first");
+    append(run(name), 2);
+    append(run(name), 3);
+
+    long last = table.history().current().orElseThrow().id();
+    assertEquals(List.of("2", "3"), keys(table.appendedBetween(first, last)));
+    spark
+        .readStream()
+        .table(name + "_changes")
+        .writeStream()
+        .format("memory")
+        .queryName("followed")
+        .trigger(Trigger.AvailableNow())
+        .start()
+        .awaitTermination();
+    assertEquals(List.of("1", "2", "3"), keys(spark.table("followed")));
+  }
+
+  @Test
+  void onlyASecondJobOrARollbackConflictsWithAnAppend() throws Exception {
+    String name = "lake.tables.shared";
+    var table = new IcebergTable(Stage.session(), name + "_changes");
+    for (int key = 1; key <= 2; key++) {
+      ChangelogTable slow = run(name);
+      append(run(name), key);
+      assertThrows(ValidationException.class, () -> append(slow, 9));
+    }
+    long kept = table.history().current().orElseThrow().id();
+    ChangelogTable changes = run(name);
+    table.delete("op = 'reset'");
+    append(changes, 3);
+    assertEquals(List.of("1", "2", "3"), keys(table.read()));
+
+    Spark3Util.loadIcebergTable(Stage.session(), table.toString())
+        .manageSnapshots()
+        .rollbackTo(kept)
+        .commit();
+    assertThrows(ValidationException.class, () -> append(changes, 4));
+  }
+
+  private static ChangelogTable run(String name) {
+    var changes = new ChangelogTable(Stage.session(), name, "db.t");
+    changes.resume(0, Instant.now());
+    return changes;
+  }
+
+  private void append(ChangelogTable changes, int key) {
+    log.clear();
+    add(ChangeKind.WRITTEN, 0, "[" + key + "]", "{}", 0);
+    changes.add(log, "" + key);
+    changes.finish("" + key);
+  }
+
+  private static List<String> keys(Dataset<Row> changes) {
+    return changes
+        .where("op = 'write'")
+        .orderBy("sequence")
+        .selectExpr("key[0]")
+        .as(Encoders.STRING())
+        .collectAsList();
   }
 
   private static List<String> select(String columns, String table) {
