@@ -6,6 +6,7 @@ import io.byssus.expressions.ExpressionTree;
 import io.byssus.expressions.JsonValues;
 import io.byssus.expressions.MissingRow;
 import io.byssus.expressions.QuotedNumber;
+import io.byssus.tables.TableRecord.TooLarge;
 import io.byssus.views.spec.RowExpression;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -64,19 +65,30 @@ public final class DocumentTemplate {
       return apply(function.get(), row);
     }
     try {
-      return JsonValues.write(
+      return write(
           compiled
               .map(tree -> tree.evaluate(RowExpression.variables(row), this::failed))
-              .orElse(row));
+              .orElse(row),
+          row);
     } catch (IllegalArgumentException e) {
       // A row can hold a number such as 1e999, which is read as an infinity.
       return marker(e.getMessage() + "; correct the row, or select its other fields in 'document'");
     }
   }
 
+  /** Copies the error of a root row without columns, whose null fields would look like data. */
+  private static byte[] write(Object document, Map<String, Object> row) {
+    if (row.get(TooLarge.FIELD) instanceof String error && document instanceof Map<?, ?> fields) {
+      Map<Object, Object> marked = new LinkedHashMap<>(Map.of(TooLarge.FIELD, error));
+      fields.forEach(marked::putIfAbsent);
+      return JsonValues.write(marked);
+    }
+    return JsonValues.write(document);
+  }
+
   private byte[] apply(DocumentFunction made, Map<String, Object> row) {
     try {
-      return JsonValues.write(Objects.requireNonNull(made.apply(plain(row)), "it returned null"));
+      return write(Objects.requireNonNull(made.apply(plain(row)), "it returned null"), row);
     } catch (Exception | Error e) {
       // Whatever others' code does, it must not stop the documents behind this one.
       return marker(made.getClass().getName() + ": " + e);

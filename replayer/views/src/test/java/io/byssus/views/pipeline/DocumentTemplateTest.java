@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.byssus.client.views.DocumentFunction;
 import io.byssus.expressions.JsonValues;
 import io.byssus.expressions.MissingRow;
+import io.byssus.tables.TableRecord;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +58,15 @@ class DocumentTemplateTest {
     String document = text(template.write(JsonValues.readObject(row)));
     assertTrue(document.startsWith("{\"byssus_error\":\"DOCUMENT_FAILED\""), document);
     assertEquals(1, template.failures());
+  }
+
+  @Test
+  void theDocumentOfAnOversizedRowIsMarked() {
+    var row = JsonValues.readObject(TableRecord.TooLarge.marker(2_000_000).toByteArray());
+    String marked = "{\"byssus_error\":\"ROW_TOO_LARGE\",\"who\":null}";
+    assertEquals(marked, text(template(Map.of("who", "row.name"), Optional.empty()).write(row)));
+    DocumentFunction function = given -> Collections.singletonMap("who", given.get("name"));
+    assertEquals(marked, text(template(Map.of(), Optional.of(function)).write(row)));
   }
 
   @Test
