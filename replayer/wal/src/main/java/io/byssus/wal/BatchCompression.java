@@ -1,6 +1,7 @@
 package io.byssus.wal;
 
-import java.lang.reflect.Field;
+import io.byssus.runtime.LibraryField;
+import java.util.Optional;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.internals.RecordAccumulator;
 import org.apache.kafka.common.compress.Compression;
@@ -15,18 +16,18 @@ final class BatchCompression {
 
   private static final Compression LZ4 = Compression.lz4().build();
 
-  private final Object accumulator;
-  private final Field compression;
+  private static final String DISABLED = "large batches of the log are not compressed";
+  private static final LibraryField ACCUMULATOR =
+      new LibraryField(KafkaProducer.class, "accumulator", DISABLED);
+  private static final LibraryField COMPRESSION =
+      new LibraryField(RecordAccumulator.class, "compression", DISABLED);
+
+  private final Optional<Object> accumulator;
   private volatile boolean compresses;
 
   /** The producer must be configured without compression. */
   BatchCompression(KafkaProducer<?, ?> producer) {
-    try {
-      accumulator = field(KafkaProducer.class, "accumulator").get(producer);
-      compression = field(RecordAccumulator.class, "compression");
-    } catch (ReflectiveOperationException e) {
-      throw new LinkageError("This version of Kafka's producer is not supported", e);
-    }
+    accumulator = ACCUMULATOR.get(producer);
   }
 
   /** Prepares for a record whose batch will have about this size. */
@@ -38,17 +39,7 @@ final class BatchCompression {
   }
 
   private synchronized void select(boolean lz4) {
-    try {
-      compression.set(accumulator, lz4 ? LZ4 : Compression.NONE);
-      compresses = lz4;
-    } catch (IllegalAccessException e) {
-      throw new LinkageError("Failed to set the compression of Kafka's producer", e);
-    }
-  }
-
-  private static Field field(Class<?> type, String name) throws NoSuchFieldException {
-    Field field = type.getDeclaredField(name);
-    field.setAccessible(true);
-    return field;
+    accumulator.ifPresent(owner -> COMPRESSION.set(owner, lz4 ? LZ4 : Compression.NONE));
+    compresses = lz4;
   }
 }

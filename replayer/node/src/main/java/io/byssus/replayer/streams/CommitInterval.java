@@ -1,6 +1,6 @@
 package io.byssus.replayer.streams;
 
-import java.lang.reflect.Field;
+import io.byssus.runtime.LibraryField;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -24,7 +24,11 @@ final class CommitInterval {
   /** A short backlog must not delay results further. */
   private static final long MIN_BACKLOG_NANOS = Duration.ofSeconds(2).toNanos();
 
-  private static final Field MILLIS = field();
+  private static final LibraryField MILLIS =
+      new LibraryField(
+          StreamThread.class,
+          "commitTimeMs",
+          "Kafka Streams catches up with a backlog more slowly");
 
   private final Map<TopicPartition, Long> behindSince = new HashMap<>();
 
@@ -43,20 +47,6 @@ final class CommitInterval {
       }
     }
     Duration interval = backlog ? WITH_BACKLOG : StreamsSettings.COMMIT_INTERVAL;
-    try {
-      MILLIS.setLong(thread, interval.toMillis());
-    } catch (IllegalAccessException e) {
-      throw new LinkageError("Failed to set the commit interval of Kafka Streams", e);
-    }
-  }
-
-  private static Field field() {
-    try {
-      Field field = StreamThread.class.getDeclaredField("commitTimeMs");
-      field.setAccessible(true);
-      return field;
-    } catch (NoSuchFieldException e) {
-      throw new LinkageError("This version of Kafka Streams is not supported", e);
-    }
+    MILLIS.set(thread, interval.toMillis());
   }
 }

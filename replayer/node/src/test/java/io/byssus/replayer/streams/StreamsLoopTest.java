@@ -2,6 +2,7 @@ package io.byssus.replayer.streams;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Logger;
@@ -21,8 +22,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -32,7 +35,12 @@ import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.StreamsBuilder;
+import org.apache.kafka.streams.Topology;
 import org.apache.kafka.streams.kstream.Consumed;
+import org.apache.kafka.streams.processor.api.ContextualProcessor;
+import org.apache.kafka.streams.processor.api.Record;
+import org.apache.kafka.streams.state.KeyValueStore;
+import org.apache.kafka.streams.state.Stores;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -70,9 +78,12 @@ final class StreamsLoopTest {
     /** A topic that a second task processes at 50 records a second. */
     private volatile Optional<String> backlog = Optional.empty();
 
+    /** Replaces the stalling topology. */
+    private volatile Optional<Topology> topology = Optional.empty();
+
     @Override
     public KafkaStreams prepare(Topics opened, Properties settings) {
-      boolean restarted = starts.incrementAndGet() > 1;
+      boolean restarted = starts.incrementAndGet() > 1 || topology.isPresent();
       var backup = new OffsetBackup(kafka, "test", NAME);
       var gate = new RecordGate(Map.of(INPUT.topic(), record -> restarted));
       var builder = new StreamsBuilder();
@@ -83,7 +94,9 @@ final class StreamsLoopTest {
               builder.stream(topic, Consumed.with(Serdes.ByteArray(), Serdes.ByteArray()))
                   .foreach((key, value) -> backlog.ifPresent(still -> workSlowly())));
       settings.put("max.poll.records", 50);
-      streams = new KafkaStreams(builder.build(), settings, new BackupClients(kafka, backup, gate));
+      streams =
+          new KafkaStreams(
+              topology.orElseGet(builder::build), settings, new BackupClients(kafka, backup, gate));
       return streams;
     }
 
@@ -180,6 +193,47 @@ final class StreamsLoopTest {
     assertTrue(elapsed.dividedBy(CommitInterval.WITH_BACKLOG) >= 5, offsets + " in " + elapsed);
     application.backlog = Optional.empty();
     await().atMost(TIMEOUT).until(() -> topics.committed(NAME).get(partition) == 2_000);
+  }
+
+  /** Signals would lose state if a later Kafka version called the hook after the commit. */
+  @Test
+  void theCommitHookRunsInTheTransactionOfItsInput() throws Exception {
+    String store = "state";
+    var committedAtHook = new CompletableFuture<Map<TopicPartition, Long>>();
+    var builder = new StreamsBuilder();
+    builder.addStateStore(CommitHook.builder("hook"));
+    builder.addStateStore(
+        Stores.keyValueStoreBuilder(
+            Stores.inMemoryKeyValueStore(store), Serdes.String(), Serdes.String()));
+    builder.stream(INPUT.topic(), Consumed.with(Serdes.ByteArray(), Serdes.ByteArray()))
+        .process(
+            () ->
+                new ContextualProcessor<byte[], byte[], Void, Void>() {
+                  @Override
+                  public void process(Record<byte[], byte[]> record) {
+                    KeyValueStore<String, String> state = context().getStateStore(store);
+                    context()
+                        .<CommitHook>getStateStore("hook")
+                        .beforeCommit(
+                            () -> {
+                              committedAtHook.complete(topics.committed(NAME));
+                              state.put("key", "value");
+                            });
+                  }
+                },
+            "hook",
+            store);
+    application.topology = Optional.of(builder.build());
+    send();
+    startLoop();
+
+    assertEquals(0, committedAtHook.get(1, TimeUnit.MINUTES).getOrDefault(INPUT, 0L));
+    await().atMost(TIMEOUT).until(() -> topics.committed(NAME).getOrDefault(INPUT, 0L) == 1);
+    // Without further input, no later transaction can commit the write.
+    try (var consumer = kafka.consumer("test", Map.of())) {
+      consumer.assign(List.of(new TopicPartition(NAME + "-" + store + "-changelog", 0)));
+      assertFalse(consumer.poll(TIMEOUT).isEmpty());
+    }
   }
 
   @Test
