@@ -25,6 +25,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -124,6 +126,15 @@ final class BackupCopyTest {
 
     assertArrayEquals(content, Fixtures.read(retrying, "a/x"));
     assertEquals(2, retries.get());
+  }
+
+  /** The JDK's own message, which is the only sign of a full disk. */
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void aRealFullDeviceIsNotRetried() {
+    IOException full =
+        assertThrows(IOException.class, () -> Files.write(Path.of("/dev/full"), new byte[1]));
+    aFullDiskIsNotRetried(full.getMessage());
   }
 
   @ParameterizedTest

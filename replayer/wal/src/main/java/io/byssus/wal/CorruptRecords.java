@@ -2,6 +2,7 @@ package io.byssus.wal;
 
 import java.util.Collection;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.CorruptRecordException;
@@ -11,6 +12,10 @@ import org.apache.kafka.common.errors.CorruptRecordException;
  * sentences: the partition in the outer one, the checksum in that of a cause.
  */
 final class CorruptRecords {
+  /** Whole phrases, which no topic name can contain. {@code ReplayerTest} checks them. */
+  private static final Pattern INVALID =
+      Pattern.compile(" is invalid, cause: |Encountered corrupt message ");
+
   private CorruptRecords() {}
 
   static Optional<TopicPartition> partition(
@@ -19,10 +24,7 @@ final class CorruptRecords {
     StringBuilder sentences = new StringBuilder();
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       String sentence = String.valueOf(cause.getMessage());
-      corrupt |=
-          cause instanceof CorruptRecordException
-              || sentence.contains("is invalid")
-              || sentence.contains("corrupt");
+      corrupt |= cause instanceof CorruptRecordException || INVALID.matcher(sentence).find();
       sentences.append(sentence).append('\n');
     }
     return corrupt
