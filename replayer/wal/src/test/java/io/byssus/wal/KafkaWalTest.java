@@ -24,6 +24,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InvalidSessionTimeoutException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -114,6 +115,20 @@ class KafkaWalTest {
       producer.initTransactions();
       consumer.subscribe(List.of(topic));
       assertEquals(1, consumer.poll(Duration.ofMinutes(1)).count());
+    }
+  }
+
+  @Test
+  void aRejectedSessionTimeoutNamesTheSetting() {
+    var clients =
+        new KafkaClients(kafka.bootstrapServers(), Map.of("connections.max.idle.ms", "180000"));
+    try (var consumer =
+        clients.consumer("test", Map.of("group.id", topic, "session.timeout.ms", 4_000))) {
+      consumer.subscribe(List.of(topic));
+      var failure =
+          assertThrows(
+              InvalidSessionTimeoutException.class, () -> consumer.poll(Duration.ofMinutes(1)));
+      assertTrue(failure.getMessage().contains("set kafka.failure-timeout"), failure::getMessage);
     }
   }
 

@@ -7,8 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.errors.InvalidSessionTimeoutException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.Deserializer;
@@ -50,7 +52,14 @@ public record KafkaClients(
   public static final Map<String, Object> FAST_FAILOVER = Map.of("metadata.max.age.ms", 1_000);
 
   private static final List<String> ALLOWED =
-      List.of("security.", "ssl.", "sasl.", "socket.", "client.rack", "client.dns.lookup");
+      List.of(
+          "security.",
+          "ssl.",
+          "sasl.",
+          "socket.",
+          "client.rack",
+          "client.dns.lookup",
+          "connections.max.idle.ms");
 
   /** Checks the properties. */
   public KafkaClients {
@@ -208,7 +217,26 @@ public record KafkaClients(
             "allow.auto.create.topics",
             false);
     return new KafkaConsumer<>(
-        merged(clientId, defaults, settings), new ByteArrayDeserializer(), values);
+        merged(clientId, defaults, settings), new ByteArrayDeserializer(), values) {
+      @Override
+      public ConsumerRecords<byte[], byte[]> poll(Duration timeout) {
+        try {
+          return super.poll(timeout);
+        } catch (InvalidSessionTimeoutException e) {
+          throw sessionTimeoutRejected();
+        }
+      }
+    };
+  }
+
+  /** Replaces Kafka's error, which does not name the setting that the operator must change. */
+  public static InvalidSessionTimeoutException sessionTimeoutRejected() {
+    return new InvalidSessionTimeoutException(
+        "the Kafka brokers reject the replayer's session timeout; set kafka.failure-timeout on"
+            + " every replayer to a value between the brokers' group.min.session.timeout.ms and"
+            + " group.max.session.timeout.ms, and at most "
+            + MAX_FAILURE_TIMEOUT.toSeconds()
+            + "s");
   }
 
   /** Omits the values of the properties, which can be passwords. */

@@ -1,10 +1,12 @@
 package io.byssus.replayer.connect;
 
 import io.byssus.runtime.Await;
+import io.byssus.runtime.kafka.KafkaClients;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.apache.kafka.common.errors.InvalidSessionTimeoutException;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.connect.connector.policy.ConnectorClientConfigOverridePolicy;
 import org.apache.kafka.connect.runtime.RestartRequest;
@@ -99,6 +101,8 @@ final class WorkerHerder extends DistributedHerder {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+    } catch (InvalidSessionTimeoutException e) {
+      fault = KafkaClients.sessionTimeoutRejected();
     } catch (RuntimeException | Error e) {
       fault = e;
     }
