@@ -69,7 +69,7 @@ components:
       description: The write is applied
       headers: &headers {ETag: {schema: *text}, X-Byssus-Session: {schema: *text}, Idempotency-Key: {schema: *text}}
     Events: &events
-      description: Server-sent events. Each has a cursor as its id, and Changes as its data. The event "failure" has an Error.
+      description: Server-sent events. Each has a cursor as its id, and Changes as its data, which is empty in the event "heartbeat". The event "failure" has an Error.
       content: {text/event-stream: {schema: *text}}
 paths:
   /v1/namespaces/{namespace}/records/{partitionKey}:

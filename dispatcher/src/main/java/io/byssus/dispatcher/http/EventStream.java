@@ -6,36 +6,55 @@ import com.google.protobuf.Message;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.GrpcErrors;
 import io.grpc.StatusRuntimeException;
+import java.util.regex.Pattern;
 
 /**
  * Sends a subscription as server-sent events. A cursor covers a whole response, so each response is
  * one event, and a client that resumes gets no change twice.
+ *
+ * <p>Every event has both data and an id: some clients ignore the id of an event without data, and
+ * others discard their cursor after an event without an id. See decision 0099.
  */
-record EventStream(PlainCall call) implements HttpCall.Translation {
+final class EventStream implements HttpCall.Translation {
   private static final String CONTENT_TYPE = "text/event-stream";
+
+  /** Excludes line breaks, because the request's cursor is repeated before it is validated. */
+  private static final Pattern ID = Pattern.compile("[!-~]+");
+
+  private final PlainCall call;
+
+  /** The position of the client; empty until it has one. */
+  private String cursor;
+
+  EventStream(PlainCall call) {
+    this.call = call;
+    this.cursor =
+        call.exchange()
+            .header("last-event-id")
+            .filter(id -> !id.isEmpty())
+            .orElseGet(() -> call.parameters().text("cursor"));
+  }
 
   @Override
   public Message request() {
     Message.Builder request = call.parameters().toRequest(call.method().emptyRequest());
-    call.exchange()
-        .header("last-event-id")
-        .filter(id -> !id.isEmpty())
-        .ifPresent(id -> request.setField(PlainCall.field(request, "cursor"), id));
-    return request.build();
+    return request.setField(PlainCall.field(request, "cursor"), cursor).build();
   }
 
   @Override
   public void received(Message response, Runnable next) {
     JsonObject batch = PlainJson.of(response, call.route().jsonFields());
-    String id = batch.remove("cursor").getAsString();
+    cursor = batch.remove("cursor").getAsString();
     boolean heartbeat =
         batch.getAsJsonArray("changes").isEmpty() && batch.getAsJsonArray("warnings").isEmpty();
     begin();
-    call.exchange()
-        .send(
-            ByteString.copyFromUtf8(
-                (heartbeat ? "" : "data: " + batch + "\n") + "id: " + id + "\n\n"),
-            next);
+    // The space is optional. Without it, scripts that select the lines "data: " skip heartbeats.
+    call.exchange().send(event(heartbeat ? "event: heartbeat\ndata:" : "data: ", batch), next);
+  }
+
+  private ByteString event(String prefix, JsonObject data) {
+    String id = ID.matcher(cursor).matches() ? "id: " + cursor + "\n" : "";
+    return ByteString.copyFromUtf8(prefix + data + "\n" + id + "\n");
   }
 
   private void begin() {
@@ -56,10 +75,7 @@ record EventStream(PlainCall call) implements HttpCall.Translation {
     if (call.exchange().hasBegun()
         || GrpcErrors.fromGrpc(error, ErrorCode.SHUTTING_DOWN).code().retryAfter().isPresent()) {
       begin();
-      call.exchange()
-          .end(
-              ByteString.copyFromUtf8(
-                  "event: failure\ndata: " + ConnectErrors.toJson(error) + "\n\n"));
+      call.exchange().end(event("event: failure\ndata: ", ConnectErrors.toJson(error)));
     } else {
       ConnectErrors.respond(call.exchange(), error);
     }

@@ -19,6 +19,7 @@ import io.byssus.runtime.Readiness;
 import io.byssus.runtime.access.NodeSecurity;
 import io.byssus.runtime.config.HostPort;
 import io.grpc.Attributes;
+import io.grpc.BindableService;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -65,22 +66,23 @@ final class HttpFixture implements AutoCloseable {
   private final BlockingQueue<Runnable> held = new LinkedBlockingQueue<>();
   private final List<HttpSocket> sockets = new CopyOnWriteArrayList<>();
 
-  HttpFixture() throws IOException {
-    this(new PortLimits(64, 64 << 20, Duration.ofMinutes(1)), 100);
+  HttpFixture(BindableService... more) throws IOException {
+    this(new PortLimits(64, 64 << 20, Duration.ofMinutes(1)), 100, NodeSecurity.OFF, more);
   }
 
   HttpFixture(PortLimits limits, int maxCalls) throws IOException {
     this(limits, maxCalls, NodeSecurity.OFF);
   }
 
-  HttpFixture(PortLimits limits, int maxCalls, NodeSecurity security) throws IOException {
-    listener =
+  HttpFixture(PortLimits limits, int maxCalls, NodeSecurity security, BindableService... more) throws IOException {
+    var services =
         GrpcListener.on(ANY, new Readiness(), metrics)
             .security(security)
             .mostCalls(maxCalls)
             .serviceOnEventLoop(() -> ServerInterceptors.intercept(new Kv(), new Recorder()))
-            .service(new ControlPlaneServiceImplBase() {})
-            .start();
+            .service(new ControlPlaneServiceImplBase() {});
+    List.of(more).forEach(services::service);
+    listener = services.start();
     HttpConfig config = new HttpConfig(ANY, List.of("db.example.org"), List.of(ALLOWED_ORIGIN), 0);
     http = HttpEndpoint.start(config, listener, security, limits);
   }
