@@ -2,6 +2,7 @@
 
 import os
 import random
+import threading
 import time
 from collections.abc import Callable, Sequence
 from pathlib import Path
@@ -11,6 +12,7 @@ import grpc
 from google.protobuf.message import Message
 
 from ._errors import NO_RESPONSE, ByssusError, UnavailableError, from_grpc
+from ._forks import channel_closed, require_working_grpc
 
 T = TypeVar("T")
 M = TypeVar("M", bound=Message)
@@ -44,26 +46,51 @@ class Connection:
         token: str | Callable[[], str] | None,
         timeout: float,
     ) -> None:
-        tls = grpc.ssl_channel_credentials(Path(ca_file).read_bytes()) if ca_file else None
-        self._channels = [
-            grpc.secure_channel(each, tls, _OPTIONS) if tls else grpc.insecure_channel(each, _OPTIONS)
-            for each in endpoints
-        ]
+        self._endpoints = endpoints
+        self._authority = Path(ca_file).read_bytes() if ca_file else None
+        self._lock = threading.Lock()
+        # Opened by the first call, because a channel starts gRPC's threads, which a fork loses.
+        self._channels: list[Any] = []
         self._current = random.randrange(len(endpoints))
         self._token = token
-        self._process = os.getpid()
+        self._process: int | None = None
         self.timeout = timeout
         self.closed = False
 
     def close(self) -> None:
         self.closed = True
-        for channel in self._channels:
-            channel.close()
+        if not self.inherited:
+            with self._lock:
+                for channel in self._channels:
+                    channel.close()
+                    channel_closed()
+
+    @property
+    def inherited(self) -> bool:
+        """Whether the channels belong to another process, so that this one must not use or close them."""
+        return self._process not in (None, os.getpid())
+
+    def require_own_process(self) -> None:
+        if self.inherited:
+            raise ByssusError(
+                "the parent process used this client before it forked; make no call in the parent before "
+                "it forks, or use multiprocessing's start method 'spawn'"
+            )
+        require_working_grpc()
+
+    def _open(self, endpoint: str) -> Any:
+        if self._authority is None:
+            return grpc.insecure_channel(endpoint, _OPTIONS)
+        return grpc.secure_channel(endpoint, grpc.ssl_channel_credentials(self._authority), _OPTIONS)
 
     def pick(self) -> tuple[Any, Headers]:
         """The current dispatcher's channel, and the headers of every call."""
-        if self.closed or self._process != os.getpid():
-            raise ByssusError("the client is closed or belongs to another process; create a new one")
+        self.require_own_process()
+        self._process = os.getpid()
+        with self._lock:
+            if self.closed:
+                raise ByssusError("the client is closed; create a new one")
+            self._channels = self._channels or [self._open(each) for each in self._endpoints]
         token = self._token() if callable(self._token) else self._token
         headers = [("authorization", f"Bearer {token.strip()}")] if token else []
         if len(self._channels) > 1:

@@ -79,10 +79,11 @@ class Subscription(Iterator[Batch]):
 
     def close(self) -> None:
         self._closed.set()
-        if call := self._call:
+        if (call := self._call) and not self._connection.inherited:
             call.cancel()
 
     def __next__(self) -> Batch:
+        self._connection.require_own_process()
         failures = 0
         while not (self._closed.is_set() or self._connection.closed):
             was_open = self._call is not None

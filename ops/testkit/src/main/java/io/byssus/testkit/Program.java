@@ -40,6 +40,7 @@ public enum Program {
   POSTGRESQL18("postgres18"),
   PROMTOOL("promtool", "prometheus"),
   PYTHON("byssus-python"),
+  PYTHON310("byssus-python310"),
   REDIS("redis-server"),
   S3("minio");
 

@@ -3,6 +3,7 @@ package io.byssus.systemtests.clients;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.testkit.Program;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -43,6 +44,25 @@ final class ClientSourcesTest {
         byssus-python -m ruff check
         byssus-python -m ruff format --check
         byssus-python -m mypy
+        """);
+  }
+
+  @Test
+  void thePythonPackageWorksWithItsOldestDependenciesAndAfterForks() throws Exception {
+    Program.PYTHON310.require();
+    ClientTools.run(
+        folder,
+        """
+        byssus-python310 - << 'END'
+        import importlib.metadata, sys, grpc, google.protobuf
+        package = importlib.metadata.metadata("byssus")
+        assert package["Requires-Python"] == ">=%d.%d" % sys.version_info[:2]
+        for name, module in (("grpcio", grpc), ("protobuf", google.protobuf)):
+            limits = [each for each in package.get_all("Requires-Dist") if each.startswith(name)]
+            assert limits == [name + ">=" + module.__version__.rpartition(".")[0]], limits
+        END
+        byssus-python310 "$ROOT/client-sdk/python/tests/test_runtime.py"
+        byssus-python "$ROOT/client-sdk/python/tests/test_runtime.py"
         """);
   }
 
