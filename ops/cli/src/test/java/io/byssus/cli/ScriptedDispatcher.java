@@ -19,6 +19,7 @@ import io.byssus.proto.kv.v1.ScanShardResponse;
 import io.byssus.proto.kv.v1.WriteResponse;
 import io.byssus.proto.kv.v1.WriteResult;
 import io.byssus.proto.kv.v1.WriteStreamResponse;
+import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
@@ -59,8 +60,9 @@ final class ScriptedDispatcher implements AutoCloseable {
 
   private final Server server;
 
-  ScriptedDispatcher() throws IOException {
-    server =
+  /** Further services replace those of the same name. */
+  ScriptedDispatcher(BindableService... more) throws IOException {
+    var services =
         NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
             .addService(new Kv())
             .addService(namespaces)
@@ -68,9 +70,9 @@ final class ScriptedDispatcher implements AutoCloseable {
             .addService(operations)
             .addService(signals)
             .addService(new FakeChanges())
-            .addService(backups)
-            .build()
-            .start();
+            .addService(backups);
+    List.of(more).forEach(services::addService);
+    server = services.build().start();
   }
 
   static WriteResponse.Builder written() {

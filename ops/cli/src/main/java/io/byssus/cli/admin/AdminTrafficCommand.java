@@ -59,7 +59,7 @@ final class AdminTrafficCommand extends ClientCommand {
     @Option(
         names = "--hot-keys",
         paramLabel = "NAME",
-        description = "List the most requested partition keys of this namespace, from a sample.")
+        description = "List up to 10 most requested partition keys of this namespace, from a sample.")
     private String hotKeys;
   }
 
@@ -151,6 +151,9 @@ final class AdminTrafficCommand extends ClientCommand {
           number(each.reads().failedPerSecond() + each.writes().failedPerSecond()));
     }
     output.print(streams, samples, AdminTrafficCommand::json, table, ifEmpty);
+    if (!output.json() && samples.size() > ROWS) {
+      streams.err().printf("showing the last %d of %d samples; --json lists all%n", ROWS, samples.size());
+    }
   }
 
   private static String number(double value) {

@@ -53,6 +53,9 @@ final class MqStatusCommand extends ClientCommand {
     MergeQueueClient target = client.mergeQueue(queue);
     QueueStatus status = target.status();
     print(status);
+    if (status.ended().size() > ended) {
+      streams.err().printf("showing the last %d finished changes; --ended 1000 lists up to 1,000%n", ended);
+    }
     while (watch) {
       QueueStatus next = target.await(status);
       // Only the JSON shows the progress of checks, which also raises the revision.

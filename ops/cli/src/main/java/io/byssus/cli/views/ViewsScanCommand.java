@@ -54,6 +54,13 @@ final class ViewsScanCommand extends ClientCommand {
   private Key from;
 
   @Override
+  protected void prepare() {
+    if (limit < 0) {
+      throw usage("--limit must be at least 0, got " + limit);
+    }
+  }
+
+  @Override
   protected int run(ByssusClient client) {
     Namespace documents = client.namespace(view);
     ReadOptions options = ReadOptions.defaults();
@@ -80,6 +87,9 @@ final class ViewsScanCommand extends ClientCommand {
       } else {
         streams.out().println(KeyText.show(document.key()) + " " + document.valueUtf8());
       }
+    }
+    if (documents.hasNext()) {
+      streams.err().println("there are more than " + limit + " documents; --limit 0 lists all");
     }
   }
 }
