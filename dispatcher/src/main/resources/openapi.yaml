@@ -1,6 +1,6 @@
 # The routing table of the plain HTTP API, which is served as /v1/openapi.json.
 # x-rpc is the method that an operation calls. Outside KvService, each parameter sets the request's field of the same name,
-# and x-json lists the response's fields that contain JSON.
+# and x-json lists the response's fields that contain JSON. A path's x-id-suffix is appended to the operationId of its operations.
 openapi: 3.1.0
 info:
   title: Byssus
@@ -59,11 +59,12 @@ components:
     lastEventId: &lastEventId {name: Last-Event-ID, in: header, schema: *text}
     session: &session {name: X-Byssus-Session, in: header, schema: *text, description: The last one that a response had}
     idempotencyKey: &idempotencyKey {name: Idempotency-Key, in: header, schema: {type: string, maxLength: 255}}
-    ifMatch: &ifMatch {name: If-Match, in: header, schema: *text, description: 'One ETag, or * if the record must exist'}
+    ifMatch: &ifMatch {name: If-Match, in: header, schema: *text, description: 'ETags, of which one must be current, or * if the record must exist'}
     ifNoneMatch: &ifNoneMatch {name: If-None-Match, in: header, schema: *text, description: 'ETags for a read; * for a write'}
   responses:
     Error: &error
       description: An error
+      headers: {Retry-After: {schema: *number, description: 'With the statuses 429 and 503, the seconds to wait'}}
       content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
     Written: &written
       description: The write is applied
@@ -75,39 +76,47 @@ paths:
   /v1/namespaces/{namespace}/records/{partitionKey}:
     parameters: [*namespace, *partitionKey]
     get: &get
+      operationId: getRecord
       summary: Read a record's value
       x-rpc: byssus.kv.v1.KvService/Get
-      parameters: [*consistency, *after, *session, *ifNoneMatch]
+      parameters: [*consistency, *after, *session, *ifMatch, *ifNoneMatch]
       responses:
         '200': {description: The value, headers: *headers, content: &value {application/octet-stream: {schema: {type: string, format: binary}}}}
         '304': &unchanged {description: The ETag is current}
         '404': *error
+        '412': *error
         default: *error
     put: &put
+      operationId: putRecord
       summary: Set a record's value
       x-rpc: byssus.kv.v1.KvService/Put
       parameters: [*ttl, *version, *session, *idempotencyKey, *ifMatch, *ifNoneMatch]
       requestBody: {content: *value}
       responses: &writeResponses {'204': *written, '409': *error, '412': *error, default: *error}
     delete: &delete
+      operationId: deleteRecord
       summary: Delete a record
       x-rpc: byssus.kv.v1.KvService/Delete
       parameters: [*version, *session, *idempotencyKey, *ifMatch]
       responses: *writeResponses
     post: &increment
+      operationId: incrementRecord
       summary: Add to a record's number
       x-rpc: byssus.kv.v1.KvService/Increment
       parameters: [{name: increment, in: query, required: true, schema: *number}, *ttl, *session, *idempotencyKey, *ifMatch, *ifNoneMatch]
       responses:
         '200': {description: The sum, headers: *headers, content: {application/json: {schema: *number}}}
+        '409': *error
+        '412': *error
         default: *error
   /v1/namespaces/{namespace}/records/{partitionKey}/{sortKey}:
-    {parameters: [*namespace, *partitionKey, *sortKey], get: *get, put: *put, delete: *delete, post: *increment}
+    {x-id-suffix: WithSortKey, parameters: [*namespace, *partitionKey, *sortKey], get: *get, put: *put, delete: *delete, post: *increment}
   /v1/namespaces/{namespace}/records:
-    {parameters: [*namespace, *anyPartitionKey, *anySortKey], get: *get, put: *put, delete: *delete, post: *increment}
+    {x-id-suffix: ByQuery, parameters: [*namespace, *anyPartitionKey, *anySortKey], get: *get, put: *put, delete: *delete, post: *increment}
   /v1/namespaces/{namespace}/partitions/{partitionKey}:
     parameters: [*namespace, *partitionKey]
     get: &scan
+      operationId: scanPartition
       summary: Read a page of a partition's records
       x-rpc: byssus.kv.v1.KvService/MultiScan
       parameters: [{name: prefix, in: query, schema: *text}, *from, *to, *reverse, *limit, *pageToken, *consistency, *after, *session]
@@ -126,23 +135,26 @@ paths:
                       properties: {sortKey: *text, sortKeyBase64: *text, value: *text, valueBase64: *text, version: *text, expiresMs: *number}
                   nextPageToken: *text
         default: *error
-  /v1/namespaces/{namespace}/partitions: {parameters: [*namespace, *anyPartitionKey], get: *scan}
+  /v1/namespaces/{namespace}/partitions: {x-id-suffix: ByQuery, parameters: [*namespace, *anyPartitionKey], get: *scan}
   /v1/views/{view}/documents/{partitionKey}:
     parameters: [*view, *partitionKey]
     get: &document
+      operationId: getDocument
       summary: Read a document
       x-rpc: byssus.kv.v1.KvService/Get
-      parameters: [*consistency, *after, *ifNoneMatch]
+      parameters: [*consistency, *after, *ifMatch, *ifNoneMatch]
       responses:
         '200': {description: The document, content: {application/json: {schema: *object}}}
         '304': *unchanged
         '404': *error
+        '412': *error
         default: *error
-  /v1/views/{view}/documents/{partitionKey}/{sortKey}: {parameters: [*view, *partitionKey, *sortKey], get: *document}
-  /v1/views/{view}/documents: {parameters: [*view, *anyPartitionKey, *anySortKey], get: *document}
+  /v1/views/{view}/documents/{partitionKey}/{sortKey}: {x-id-suffix: WithSortKey, parameters: [*view, *partitionKey, *sortKey], get: *document}
+  /v1/views/{view}/documents: {x-id-suffix: ByQuery, parameters: [*view, *anyPartitionKey, *anySortKey], get: *document}
   /v1/views/{view}/indexes/{index}:
     parameters: [*view, {name: index, in: path, required: true, schema: *text}]
     get:
+      operationId: findDocuments
       summary: Query an index
       x-rpc: byssus.views.v1.ViewService/Find
       x-json: [json]
@@ -170,6 +182,7 @@ paths:
   /v1/views/{view}/changes:
     parameters: [*view]
     get:
+      operationId: watchDocuments
       summary: Follow a view's documents
       x-rpc: byssus.views.v1.ViewService/WatchDocuments
       x-json: [key, before, after]
@@ -178,6 +191,7 @@ paths:
   /v1/changes/{source}:
     parameters: [{name: source, in: path, required: true, schema: *text, x-rest: true, description: 'A change source, or KIND/NAME'}]
     get:
+      operationId: subscribe
       summary: Follow changes
       x-rpc: byssus.changes.v1.ChangeService/Subscribe
       x-json: [key, before, after]
@@ -185,6 +199,7 @@ paths:
       responses: {'200': *events, default: *error}
   /v1/signals:
     get:
+      operationId: querySignals
       summary: Read users' signals, sessions or segments
       x-rpc: byssus.signals.v1.SignalService/Query
       x-json: [value]
@@ -216,6 +231,7 @@ paths:
         default: *error
   /v1/aggregates:
     get:
+      operationId: getAggregates
       summary: Read the values of aggregates
       x-rpc: byssus.signals.v1.SignalService/GetValues
       x-json: [values]

@@ -7,6 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.model.RecordTags;
+import io.byssus.model.Formats;
+import io.byssus.proto.log.v1.RecordTag;
+import io.byssus.proto.internal.v1.MapChange;
 import io.byssus.model.CallHeaders;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.internal.v1.OutcomeKind;
@@ -50,6 +54,31 @@ class AppliedWriteTest {
           TestCluster.failure(() -> kv.put(applied("de", "a"))).code());
     }
     assertEquals(0, cluster.logged());
+  }
+
+  @Test
+  void aTagReachesTheLogOnlyWhenEveryReplicaCanReadIt() throws Exception {
+    RecordTag one = RecordTags.of(7, TestCluster.bytes("a"));
+    RecordTag two = RecordTags.of(8, TestCluster.bytes("b"));
+    LogRecord early = logged(one);
+    assertEquals(Formats.FIRST, early.getFormatVersion());
+    assertEquals(7, early.getWrite().getOperations(0).getCondition().getVersionEquals());
+    assertEquals(ErrorCode.FORMAT_NOT_RAISED, TestCluster.failure(() -> logged(one, two)).code());
+
+    var raised = TestCluster.cluster().toBuilder().setLogFormatVersion(Formats.TAG_CONDITIONS);
+    cluster.controlPlane.change(MapChange.newBuilder().setCluster(raised).build());
+    await().until(() -> logged(one).getFormatVersion() == Formats.TAG_CONDITIONS);
+    assertEquals(
+        List.of(one, two),
+        logged(one, two).getWrite().getOperations(0).getCondition().getTagIn().getTagsList());
+  }
+
+  /** Returns the log record of a put with a condition on tags. */
+  private LogRecord logged(RecordTag... tags) throws Exception {
+    var put = applied("de", "a").toBuilder();
+    put.getConditionBuilder().getTagInBuilder().addAllTags(List.of(tags));
+    List<LogRecord> log = cluster.log(cluster.kv().put(put.build()).getShard());
+    return log.get(log.size() - 1);
   }
 
   @Test

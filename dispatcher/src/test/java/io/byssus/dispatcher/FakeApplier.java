@@ -1,5 +1,6 @@
 package io.byssus.dispatcher;
 
+import io.byssus.model.RecordTags;
 import com.google.protobuf.ByteString;
 import io.byssus.proto.internal.v1.OutcomeKind;
 import io.byssus.proto.internal.v1.WriteOutcome;
@@ -77,6 +78,11 @@ final class FakeApplier {
       case VERSION_EQUALS -> before.isPresent() && version(before) == condition.getVersionEquals();
       case VALUE_EQUALS ->
           before.map(record -> record.getValue().equals(condition.getValueEquals())).orElse(false);
+      case TAG_IN ->
+          before
+              .map(record -> RecordTags.of(record.getVersion(), record.getValue()))
+              .filter(condition.getTagIn().getTagsList()::contains)
+              .isPresent();
       case TEST_NOT_SET -> throw new IllegalArgumentException("a condition without a test");
     };
   }

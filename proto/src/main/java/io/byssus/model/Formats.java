@@ -45,6 +45,9 @@ public final class Formats {
   /** The first format in which every dispatcher supports session and idempotency headers. */
   public static final int CLIENT_HEADERS = 4;
 
+  /** The first format with conditions on the tag of a record. */
+  public static final int TAG_CONDITIONS = 5;
+
   /** The highest format that this release reads, and writes once the cluster has reached it. */
   public static final int HIGHEST = 5;
 

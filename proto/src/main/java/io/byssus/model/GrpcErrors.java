@@ -101,9 +101,7 @@ public final class GrpcErrors {
                         .putAllMetadata(error.metadata())
                         .putMetadata(NUMBER, Integer.toString(code.number()))
                         .build()));
-    Optional.ofNullable(error.metadata().get(RETRY_AFTER_MS))
-        .map(millis -> Duration.ofMillis(Long.parseLong(millis)))
-        .or(code::retryAfter)
+    retryAfter(error)
         .ifPresent(
             delay ->
                 status.addDetails(
@@ -126,6 +124,13 @@ public final class GrpcErrors {
       status.addDetails(Any.pack(bad.build()));
     }
     return status.build();
+  }
+
+  /** How long a caller should wait before it retries; empty if a retry does not help. */
+  public static Optional<Duration> retryAfter(ByssusException error) {
+    return Optional.ofNullable(error.metadata().get(RETRY_AFTER_MS))
+        .map(millis -> Duration.ofMillis(Long.parseLong(millis)))
+        .or(error.code()::retryAfter);
   }
 
   /** The failure of one key or scan of a read. */

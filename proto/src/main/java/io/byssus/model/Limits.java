@@ -14,6 +14,9 @@ public final class Limits {
   /** Bytes of keys and values of a batch. */
   public static final int MAX_BATCH_BYTES = 4 * 1024 * 1024;
 
+  /** The alternative tags of one condition. */
+  public static final int MAX_CONDITION_TAGS = 100;
+
   /** Keys of a multi-get. */
   public static final int MAX_MULTI_GET_KEYS = 1_000;
 

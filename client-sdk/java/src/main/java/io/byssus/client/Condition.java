@@ -96,6 +96,7 @@ public final class Condition {
       case PRESENT -> "present";
       case VERSION_EQUALS -> "version equals " + Long.toUnsignedString(proto.getVersionEquals());
       case VALUE_EQUALS -> "value equals " + proto.getValueEquals().size() + " bytes";
+      case TAG_IN -> "one of " + proto.getTagIn().getTagsCount() + " tags";
       case TEST_NOT_SET -> "none";
     };
   }

@@ -145,6 +145,7 @@ final class FakeShard {
       case PRESENT -> current != null;
       case VERSION_EQUALS -> current != null && current.version() == condition.getVersionEquals();
       case VALUE_EQUALS -> current != null && current.value().equals(condition.getValueEquals());
+      case TAG_IN -> throw new AssertionError("the SDK sends no tags");
       case TEST_NOT_SET -> true;
     };
   }

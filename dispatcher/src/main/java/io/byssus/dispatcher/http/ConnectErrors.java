@@ -1,5 +1,8 @@
 package io.byssus.dispatcher.http;
 
+import java.util.Optional;
+import java.time.Duration;
+import io.byssus.model.ErrorCode;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -48,8 +51,18 @@ final class ConnectErrors {
     if (status.equals(HttpResponseStatus.UNAUTHORIZED)) {
       exchange.responseHeaders().set(HttpHeaderNames.WWW_AUTHENTICATE, "Bearer");
     }
+    if (status.equals(HttpResponseStatus.TOO_MANY_REQUESTS)
+        || status.equals(HttpResponseStatus.SERVICE_UNAVAILABLE)) {
+      exchange.responseHeaders().set(HttpHeaderNames.RETRY_AFTER, retrySeconds(error));
+    }
     exchange.respond(
         status, ConnectMethod.UNARY_TYPE, ByteString.copyFromUtf8(toJson(error) + "\n"));
+  }
+
+  /** The header has whole seconds, so the delay is rounded up. */
+  private static long retrySeconds(StatusRuntimeException error) {
+    Optional<Duration> delay = GrpcErrors.retryAfter(GrpcErrors.fromGrpc(error, ErrorCode.SHUTTING_DOWN));
+    return Math.max(1, delay.orElse(Duration.ZERO).plusMillis(999).toSeconds());
   }
 
   private static int httpStatus(Status.Code code) {

@@ -6,7 +6,8 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageOrBuilder;
 import io.byssus.model.ByssusException;
-import io.byssus.model.XxHash64;
+import io.byssus.model.RecordTags;
+import io.byssus.proto.log.v1.RecordTag;
 import io.byssus.runtime.InProcessCalls;
 import io.grpc.StatusRuntimeException;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -106,14 +107,10 @@ record PlainCall(
     return request.build();
   }
 
-  /**
-   * Sets and returns the response's entity tag. It includes a hash, because a rebuilt view can have
-   * a different document with the same version.
-   */
-  String tag(long version, ByteString value) {
-    String hash = Long.toHexString(XxHash64.hash(value.toByteArray(), 0));
-    String tag = '"' + Long.toUnsignedString(version) + "-" + hash + '"';
-    exchange.responseHeaders().set(HttpHeaderNames.ETAG, tag);
+  /** Sets and returns the response's entity tag. */
+  RecordTag tag(long version, ByteString value) {
+    RecordTag tag = RecordTags.of(version, value);
+    exchange.responseHeaders().set(HttpHeaderNames.ETAG, Preconditions.entityTag(tag));
     return tag;
   }
 

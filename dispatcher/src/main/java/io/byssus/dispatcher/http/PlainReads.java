@@ -1,5 +1,7 @@
 package io.byssus.dispatcher.http;
 
+import java.util.Optional;
+import io.byssus.proto.log.v1.RecordTag;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
@@ -16,7 +18,6 @@ import io.byssus.proto.kv.v1.ScanRecord;
 import io.byssus.proto.kv.v1.ScanRequest;
 import io.byssus.proto.kv.v1.ScanResult;
 import io.grpc.Status;
-import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Base64;
 import java.util.List;
@@ -45,17 +46,33 @@ final class PlainReads {
           exchange, Status.NOT_FOUND.withDescription(message).asRuntimeException());
       return;
     }
-    String tag = call.tag(response.getRecord().getVersion(), response.getRecord().getValue());
+    RecordTag tag = call.tag(response.getRecord().getVersion(), response.getRecord().getValue());
     String type =
         call.parameters().has("view") ? ConnectMethod.UNARY_TYPE : "application/octet-stream";
-    if (exchange
-        .header(HttpHeaderNames.IF_NONE_MATCH)
-        .filter(tags -> tags.equals("*") || tags.contains(tag))
-        .isPresent()) {
+    if (!Preconditions.allowRead(exchange, Optional.of(tag))) {
+      refuse(exchange);
+    } else if (Preconditions.isUnchanged(exchange, tag)) {
       exchange.respond(HttpResponseStatus.NOT_MODIFIED, type, ByteString.EMPTY);
     } else {
       exchange.respond(HttpResponseStatus.OK, type, response.getRecord().getValue());
     }
+  }
+
+  private static void respondWithoutTag(PlainCall call, JsonObject json) {
+    if (Preconditions.allowRead(call.exchange(), Optional.empty())) {
+      call.respond(json);
+    } else {
+      refuse(call.exchange());
+    }
+  }
+
+  private static void refuse(HttpExchange exchange) {
+    ConnectErrors.respond(
+        exchange,
+        HttpResponseStatus.PRECONDITION_FAILED,
+        Status.FAILED_PRECONDITION
+            .withDescription("If-Match does not list the current ETag; read without that header")
+            .asRuntimeException());
   }
 
   static void scan(PlainCall call) {
@@ -76,7 +93,7 @@ final class PlainReads {
     var request = MultiScanRequest.newBuilder().setNamespace(given.namespace()).addScans(scan);
     call.read(
         id -> request.setOptions(options(given, id)).build(),
-        response -> call.respond(page(((MultiScanResponse) response).getResults(0))));
+        response -> respondWithoutTag(call, page(((MultiScanResponse) response).getResults(0))));
   }
 
   private static ByteString pageToken(PlainParameters given) {
@@ -123,7 +140,7 @@ final class PlainReads {
                     .setField(PlainCall.field(request, "namespace_id"), id)
                     .setField(PlainCall.field(request, "linearizable"), true)
                     .build(),
-        response -> call.respond(PlainJson.of(response, call.route().jsonFields())));
+        response -> respondWithoutTag(call, PlainJson.of(response, call.route().jsonFields())));
   }
 
   private static ReadOptions options(PlainParameters given, int awaitedId) {

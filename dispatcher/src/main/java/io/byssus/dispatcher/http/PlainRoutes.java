@@ -1,5 +1,6 @@
 package io.byssus.dispatcher.http;
 
+import com.google.gson.JsonElement;
 import com.google.gson.Gson;
 import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
@@ -35,10 +36,18 @@ final class PlainRoutes {
     Object parsed =
         yaml.loadFromInputStream(ConsoleFiles.read("/openapi.yaml").orElseThrow().newInput());
     document = new Gson().toJsonTree(parsed).getAsJsonObject();
-    document
-        .getAsJsonObject("paths")
-        .asMap()
-        .forEach((path, item) -> routes.addAll(PlainRoute.of(path, item.getAsJsonObject())));
+    document.getAsJsonObject("paths").asMap().forEach((path, item) -> add(path, item.getAsJsonObject()));
+  }
+
+  /** Paths share operations through YAML aliases, but each operationId must be unique. */
+  private void add(String path, JsonObject item) {
+    JsonElement suffix = item.remove("x-id-suffix");
+    for (String verb : item.keySet()) {
+      if (suffix != null && item.get(verb) instanceof JsonObject operation) {
+        operation.addProperty("operationId", operation.get("operationId").getAsString() + suffix.getAsString());
+      }
+    }
+    routes.addAll(PlainRoute.of(path, item));
   }
 
   void route(HttpExchange exchange) {
@@ -68,7 +77,7 @@ final class PlainRoutes {
     String allowed =
         routes.stream()
             .filter(route -> route.path().matcher(path).matches())
-            .map(route -> route.verb().name())
+            .map(this::verbs)
             .collect(Collectors.joining(", "));
     if (!allowed.isEmpty()) {
       exchange.responseHeaders().set(HttpHeaderNames.ALLOW, allowed);
@@ -79,6 +88,12 @@ final class PlainRoutes {
         new ByssusException(
             ErrorCode.NOT_SUPPORTED,
             "there is no route for %s %s; see %s".formatted(verb, path, DOCUMENT_PATH)));
+  }
+
+  private String verbs(PlainRoute route) {
+    ConnectMethod method = methods.get("/" + route.rpc());
+    boolean stream = method != null && method.isStream();
+    return route.verb().equals(HttpMethod.GET) && !stream ? "GET, HEAD" : route.verb().name();
   }
 
   private static void handle(PlainCall call) {

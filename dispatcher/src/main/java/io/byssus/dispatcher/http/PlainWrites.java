@@ -11,10 +11,7 @@ import io.byssus.proto.kv.v1.PutRequest;
 import io.byssus.proto.kv.v1.WriteFailureReason;
 import io.byssus.proto.kv.v1.WriteOptions;
 import io.byssus.proto.kv.v1.WriteResponse;
-import io.byssus.proto.log.v1.Condition;
 import io.byssus.proto.log.v1.Lifetime;
-import io.byssus.proto.log.v1.MustBeAbsent;
-import io.byssus.proto.log.v1.MustBePresent;
 import io.grpc.Status;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -22,8 +19,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * The plain routes that write. They respond when the write is applied, so that they have its
@@ -32,11 +27,6 @@ import java.util.regex.Pattern;
 final class PlainWrites {
   private static final WriteOptions APPLIED =
       WriteOptions.newBuilder().setAcknowledgement(Acknowledgement.APPLIED).build();
-
-  /**
-   * A proxy that compresses a response marks its tag as weak. A version from a scan has no hash.
-   */
-  private static final Pattern TAG = Pattern.compile("(?:W/)?\"?([0-9]+)(?:-[0-9a-f]+)?\"?");
 
   private static final long MAX_TTL_SECONDS = Duration.ofDays(36_525).toSeconds();
 
@@ -55,7 +45,7 @@ final class PlainWrites {
             .setKey(given.key())
             .setVersion(version(given))
             .setOptions(APPLIED);
-    condition(call.exchange()).ifPresent(request::setCondition);
+    Preconditions.ofWrite(call.exchange()).ifPresent(request::setCondition);
     lifetime(given).ifPresent(request::setLifetime);
     write(
         call,
@@ -76,7 +66,7 @@ final class PlainWrites {
             .setKey(given.key())
             .setVersion(version(given))
             .setOptions(APPLIED);
-    condition(call.exchange()).ifPresent(request::setCondition);
+    Preconditions.ofWrite(call.exchange()).ifPresent(request::setCondition);
     write(call, request::build, written -> respondEmpty(call));
   }
 
@@ -87,7 +77,7 @@ final class PlainWrites {
             .setNamespace(given.namespace())
             .setKey(given.key())
             .setDelta(given.number("increment", Long.MIN_VALUE, Long.MAX_VALUE));
-    condition(call.exchange()).ifPresent(request::setCondition);
+    Preconditions.ofWrite(call.exchange()).ifPresent(request::setCondition);
     lifetime(given).ifPresent(request::setLifetime);
     write(
         call,
@@ -151,32 +141,5 @@ final class PlainWrites {
                 Lifetime.newBuilder()
                     .setTtlMs(1_000 * given.number(name, 1, MAX_TTL_SECONDS))
                     .build());
-  }
-
-  private static Optional<Condition> condition(HttpExchange exchange) {
-    Optional<String> match = exchange.header(HttpHeaderNames.IF_MATCH);
-    Optional<String> noneMatch = exchange.header(HttpHeaderNames.IF_NONE_MATCH);
-    if (noneMatch.isEmpty()) {
-      return match.map(PlainWrites::matching);
-    }
-    if (match.isPresent() || !noneMatch.get().equals("*")) {
-      throw ByssusException.invalid("If-None-Match", "must be * for a write, without If-Match");
-    }
-    return Optional.of(Condition.newBuilder().setAbsent(MustBeAbsent.getDefaultInstance()).build());
-  }
-
-  private static Condition matching(String header) {
-    if (header.equals("*")) {
-      return Condition.newBuilder().setPresent(MustBePresent.getDefaultInstance()).build();
-    }
-    Matcher tag = TAG.matcher(header);
-    try {
-      return Condition.newBuilder()
-          .setVersionEquals(Long.parseUnsignedLong(tag.matches() ? tag.group(1) : ""))
-          .build();
-    } catch (NumberFormatException e) {
-      throw ByssusException.invalid(
-          "If-Match", "must be * or one ETag of this record, got '" + header + "'");
-    }
   }
 }

@@ -59,7 +59,7 @@ public record IdempotencyKey(String text) {
     return Stamps.toLog(
             ByteString.copyFrom(writer), 1, 1, nowMillis + StampTimes.ACCEPTED_FOR_MILLIS)
         .toBuilder()
-        .setWriteHash(XxHash64.hash(write.toByteArray(), 0) | 1)
+        .setWriteHash(XxHash64.hash(TagConditions.withoutHashes(write).toByteArray(), 0) | 1)
         .build();
   }
 

@@ -94,6 +94,9 @@ final class LogAppender {
     if (stamp.getWriteHash() != 0) {
       record.setFormatVersion(Math.max(record.getFormatVersion(), Formats.CLIENT_HEADERS));
     }
+    if (TagConditions.any(write)) {
+      record.setFormatVersion(Math.max(record.getFormatVersion(), Formats.TAG_CONDITIONS));
+    }
     return new HandOver(wal, lane, record.build());
   }
 

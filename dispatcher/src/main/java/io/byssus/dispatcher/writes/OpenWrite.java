@@ -129,6 +129,7 @@ final class OpenWrite implements ShardWriter.Opening, LogAppender.Logged {
         stamped = stamp;
       }
       lane = lanes.lane(entry, pending.getPartitionKey());
+      pending = TagConditions.inFormat(lanes.format(), pending);
       if (stamped == null) {
         requestStamp(pending);
       } else if (window == null && lanes.mayCollide(stampedShards)) {

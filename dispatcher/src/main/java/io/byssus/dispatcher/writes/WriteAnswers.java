@@ -10,7 +10,6 @@ import io.byssus.proto.kv.v1.WriteResponse;
 import io.byssus.proto.kv.v1.WriteResult;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletionException;
 
 /** Says to a caller what became of its write. */
@@ -81,10 +80,7 @@ final class WriteAnswers {
   }
 
   private static long retryAfterMillis(ByssusException error) {
-    return Optional.ofNullable(error.metadata().get(GrpcErrors.RETRY_AFTER_MS))
-        .map(Long::parseLong)
-        .or(() -> error.code().retryAfter().map(Duration::toMillis))
-        .orElse(0L);
+    return GrpcErrors.retryAfter(error).map(Duration::toMillis).orElse(0L);
   }
 
   /** A failure of whatever part of the way. */

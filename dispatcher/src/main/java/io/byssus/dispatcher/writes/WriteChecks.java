@@ -1,5 +1,6 @@
 package io.byssus.dispatcher.writes;
 
+import io.byssus.proto.log.v1.MustHaveTag;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.byssus.model.ErrorCode;
@@ -191,7 +192,8 @@ public final class WriteChecks {
       bytes +=
           operation.getSortKey().size()
               + operation.getPut().size()
-              + operation.getCondition().getValueEquals().size();
+              + operation.getCondition().getValueEquals().size()
+              + operation.getCondition().getTagIn().getSerializedSize();
     }
     if (bytes > Limits.MAX_BATCH_BYTES) {
       fields.problem(
@@ -237,9 +239,22 @@ public final class WriteChecks {
       case TEST_NOT_SET ->
           fields.problem(
               field(at, "condition"),
-              "must set one of absent, present, version_equals or value_equals");
+              "must set one of absent, present, version_equals, value_equals or tag_in");
+      case TAG_IN -> tags(at, condition.getTagIn());
       case ABSENT, PRESENT, VERSION_EQUALS -> {}
     }
+  }
+
+  private void tags(int at, MustHaveTag tags) {
+    int count = tags.getTagsCount();
+    if (count == 0 || count > Limits.MAX_CONDITION_TAGS) {
+      fields.problem(
+          field(at, "condition.tag_in"),
+          "has " + count + " tags; 1 to " + Limits.MAX_CONDITION_TAGS + " are allowed");
+      return;
+    }
+    known(at, "condition.tag_in", tags);
+    tags.getTagsList().forEach(tag -> known(at, "condition.tag_in", tag));
   }
 
   private void lifetime(int at, boolean given, Lifetime lifetime) {

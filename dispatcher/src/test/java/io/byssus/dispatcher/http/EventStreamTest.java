@@ -89,7 +89,7 @@ final class EventStreamTest {
   }
 
   /** Sends its starting position and one change, unless the source is "down", and then fails. */
-  private static final class Changes extends ChangeServiceImplBase {
+  static final class Changes extends ChangeServiceImplBase {
     @Override
     public void subscribe(SubscribeRequest request, StreamObserver<SubscribeResponse> caller) {
       if (!request.getSource().equals("down")) {

@@ -3,6 +3,8 @@ package io.byssus.dispatcher.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.util.Map;
+import io.byssus.model.GrpcErrors;
 import com.google.protobuf.ByteString;
 import io.byssus.dispatcher.http.HttpSocket.Response;
 import io.byssus.model.ByssusException;
@@ -227,6 +229,10 @@ final class HttpFixture implements AutoCloseable {
     }
 
     private static void failIfAsked(String namespace) {
+      if (namespace.equals("quota")) {
+        throw new ByssusException(
+            ErrorCode.OVERLOADED, "as requested", List.of(), Map.of(GrpcErrors.RETRY_AFTER_MS, "2001"), null);
+      }
       if (ErrorCode.named(namespace).isPresent()) {
         throw new ByssusException(ErrorCode.valueOf(namespace), "as requested");
       }

@@ -6,6 +6,9 @@ import static io.byssus.dispatcher.calls.CheckCase.good;
 import static io.byssus.dispatcher.calls.CheckCase.key;
 import static io.byssus.dispatcher.calls.CheckCase.zeros;
 
+import java.util.Collections;
+import io.byssus.proto.log.v1.MustHaveTag;
+import io.byssus.proto.log.v1.RecordTag;
 import com.google.protobuf.UnknownFieldSet;
 import io.byssus.dispatcher.calls.CheckCase;
 import io.byssus.model.Limits;
@@ -89,6 +92,9 @@ class WriteTermsChecksTest {
             largeConditions(),
             "operations",
             "the limit is 4194304"),
+        good("most tags", put(b -> b.setCondition(tags(100)))),
+        bad("too many tags", put(b -> b.setCondition(tags(101))), "condition.tag_in", "1 to 100"),
+        bad("no tags", put(b -> b.setCondition(tags(0))), "condition.tag_in", "1 to 100"),
         bad("ttl 0", put(b -> b.setLifetime(ttl(0))), "lifetime.ttl_ms", "is 0; 1 to"),
         good("least ttl", put(b -> b.setLifetime(ttl(1)))),
         good("longest ttl", put(b -> b.setLifetime(ttl(Limits.MAX_TTL_MILLIS)))),
@@ -293,6 +299,11 @@ class WriteTermsChecksTest {
 
   private static NamespaceRules rulesOf(ConflictRule rule) {
     return NamespaceRules.newBuilder().setName("n").setConflictRule(rule).build();
+  }
+
+  private static Condition tags(int count) {
+    var tags = Collections.nCopies(count, RecordTag.getDefaultInstance());
+    return Condition.newBuilder().setTagIn(MustHaveTag.newBuilder().addAllTags(tags)).build();
   }
 
   private static Condition valueOf(int bytes) {

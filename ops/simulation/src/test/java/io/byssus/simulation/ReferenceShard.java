@@ -196,6 +196,7 @@ final class ReferenceShard {
     boolean conditionHolds =
         switch (operation.getCondition().getTestCase()) {
           case TEST_NOT_SET -> true;
+          case TAG_IN -> throw new AssertionError("the workload sends no tags");
           case ABSENT -> !there;
           case PRESENT -> there;
           case VERSION_EQUALS ->

@@ -199,7 +199,8 @@ public final class LogRecordCodec {
   }
 
   private static boolean hasUnknownFields(Condition condition) {
-    return unknown(condition) || unknown(condition.getAbsent()) || unknown(condition.getPresent());
+    return unknown(condition) || unknown(condition.getAbsent()) || unknown(condition.getPresent())
+ || condition.hasTagIn() && Formats.unknownField(condition.getTagIn()).isPresent();
   }
 
   private static boolean hasUnknownFields(Lifetime lifetime) {

@@ -1,5 +1,6 @@
 package io.byssus.storage;
 
+import io.byssus.model.RecordTags;
 import com.google.protobuf.ByteString;
 import io.byssus.proto.internal.v1.OutcomeKind;
 import io.byssus.proto.internal.v1.WriteOutcome;
@@ -288,6 +289,11 @@ final class WriteApplier {
             current.isPresent() && current.get().version() == condition.getVersionEquals();
         case VALUE_EQUALS ->
             current.isPresent() && current.get().value().equals(condition.getValueEquals());
+        case TAG_IN ->
+            current
+                .map(entry -> RecordTags.of(entry.version(), entry.value()))
+                .filter(condition.getTagIn().getTagsList()::contains)
+                .isPresent();
         case TEST_NOT_SET ->
             throw new IllegalStateException("the write's condition does not specify what to check");
       };

@@ -4,6 +4,9 @@ import static io.byssus.storage.LogBuilder.bytes;
 import static io.byssus.storage.LogBuilder.stamp;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.byssus.model.RecordTags;
+import io.byssus.proto.log.v1.MustHaveTag;
+import io.byssus.proto.log.v1.RecordTag;
 import io.byssus.model.Position;
 import io.byssus.proto.internal.v1.OutcomeKind;
 import io.byssus.proto.internal.v1.WriteOutcome;
@@ -86,6 +89,25 @@ class ConditionsTest {
     assertEquals("four", shard.value("k"));
     shard.write("other", put("x", PRESENT));
     assertEquals(null, shard.value("other"));
+  }
+
+  @Test
+  void aTagMustHaveBothTheVersionAndTheValue() {
+    long version = outcome(shard.write("k", put("one", ABSENT))).getVersion();
+    RecordTag current = RecordTags.of(version, bytes("one"));
+    RecordTag otherValue = RecordTags.of(version, bytes("other"));
+    RecordTag otherVersion = RecordTags.of(version + 1, bytes("one"));
+
+    WriterStamp refused = shard.write("k", put("two", tagIn(otherValue, otherVersion)));
+    assertEquals(WriteFailureReason.CONDITION_NOT_MET, failure(refused));
+    shard.write("absent", put("two", tagIn(current)));
+    assertEquals(null, shard.value("absent"));
+    shard.write("k", put("three", tagIn(otherValue, current)));
+    assertEquals("three", shard.value("k"));
+  }
+
+  private static Condition tagIn(RecordTag... tags) {
+    return Condition.newBuilder().setTagIn(MustHaveTag.newBuilder().addAllTags(List.of(tags))).build();
   }
 
   @Test

@@ -180,7 +180,7 @@ final class ShardModel {
                 value != null
                     && record.currentVersion() == operation.getCondition().getVersionEquals();
             case VALUE_EQUALS -> operation.getCondition().getValueEquals().equals(value);
-            case TEST_NOT_SET -> throw new AssertionError();
+            case TAG_IN, TEST_NOT_SET -> throw new AssertionError();
           };
       if (!holds) {
         return WriteFailureReason.CONDITION_NOT_MET;

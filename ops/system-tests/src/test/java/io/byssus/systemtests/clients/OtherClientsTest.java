@@ -170,6 +170,27 @@ final class OtherClientsTest {
   }
 
   @Test
+  void ifMatchFailsIfAVersionRecursWithAnotherValue() throws Exception {
+    String record = "/v1/namespaces/versioned/records/tagged";
+    String stale = header(send(204, "PUT " + record + "?version=1", "a"), "etag");
+    // Of two values with one version, the greater one wins.
+    String current = header(send(204, "PUT " + record + "?version=1", "b"), "etag");
+
+    for (String tags : List.of(stale, "W/" + current, "\"1\"", stale + ", \"foreign\"")) {
+      send(412, "PUT " + record + "?version=2", "c", "if-match", tags);
+      send(412, "DELETE " + record + "?version=2", "", "if-match", tags);
+      send(412, "GET " + record + "?consistency=linearizable", "", "if-match", tags);
+    }
+    for (int attempt = 0; attempt < 2; attempt++) {
+      send(204, "PUT " + record + "?version=2", "c", "if-match", stale + "," + current, KEY, "t");
+    }
+    send(204, "DELETE " + record + "?version=3", "", "if-match", "2");
+    send(412, "DELETE " + record + "?version=4", "", "if-match", "*");
+    send(404, "GET " + record + "?consistency=linearizable", "", "if-match", "*");
+    send(412, "GET /v1/namespaces/versioned/partitions/tagged", "", "if-match", current);
+  }
+
+  @Test
   void keysAreTextAndValuesAreNeverPages() throws Exception {
     String page = "<script>alert(1)</script>";
     String tag =
