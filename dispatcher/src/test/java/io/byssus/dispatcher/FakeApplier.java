@@ -1,7 +1,7 @@
 package io.byssus.dispatcher;
 
-import io.byssus.model.RecordTags;
 import com.google.protobuf.ByteString;
+import io.byssus.model.RecordTags;
 import io.byssus.proto.internal.v1.OutcomeKind;
 import io.byssus.proto.internal.v1.WriteOutcome;
 import io.byssus.proto.kv.v1.Record;

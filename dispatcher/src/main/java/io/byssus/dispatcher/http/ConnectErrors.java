@@ -1,8 +1,5 @@
 package io.byssus.dispatcher.http;
 
-import java.util.Optional;
-import java.time.Duration;
-import io.byssus.model.ErrorCode;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -15,15 +12,18 @@ import com.google.rpc.ErrorInfo;
 import com.google.rpc.QuotaFailure;
 import com.google.rpc.RetryInfo;
 import io.byssus.model.ByssusException;
+import io.byssus.model.ErrorCode;
 import io.byssus.model.GrpcErrors;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /** The error format of the Connect protocol, and its HTTP status for each gRPC code. */
 final class ConnectErrors {
@@ -61,7 +61,8 @@ final class ConnectErrors {
 
   /** The header has whole seconds, so the delay is rounded up. */
   private static long retrySeconds(StatusRuntimeException error) {
-    Optional<Duration> delay = GrpcErrors.retryAfter(GrpcErrors.fromGrpc(error, ErrorCode.SHUTTING_DOWN));
+    Optional<Duration> delay =
+        GrpcErrors.retryAfter(GrpcErrors.fromGrpc(error, ErrorCode.SHUTTING_DOWN));
     return Math.max(1, delay.orElse(Duration.ZERO).plusMillis(999).toSeconds());
   }
 

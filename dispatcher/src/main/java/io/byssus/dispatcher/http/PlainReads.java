@@ -1,7 +1,5 @@
 package io.byssus.dispatcher.http;
 
-import java.util.Optional;
-import io.byssus.proto.log.v1.RecordTag;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
@@ -17,10 +15,12 @@ import io.byssus.proto.kv.v1.ReadOptions;
 import io.byssus.proto.kv.v1.ScanRecord;
 import io.byssus.proto.kv.v1.ScanRequest;
 import io.byssus.proto.kv.v1.ScanResult;
+import io.byssus.proto.log.v1.RecordTag;
 import io.grpc.Status;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 
 /** The plain routes that read. */
 final class PlainReads {

@@ -1,7 +1,7 @@
 package io.byssus.dispatcher.http;
 
-import com.google.gson.JsonElement;
 import com.google.gson.Gson;
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
 import io.byssus.model.ByssusException;
@@ -36,7 +36,10 @@ final class PlainRoutes {
     Object parsed =
         yaml.loadFromInputStream(ConsoleFiles.read("/openapi.yaml").orElseThrow().newInput());
     document = new Gson().toJsonTree(parsed).getAsJsonObject();
-    document.getAsJsonObject("paths").asMap().forEach((path, item) -> add(path, item.getAsJsonObject()));
+    document
+        .getAsJsonObject("paths")
+        .asMap()
+        .forEach((path, item) -> add(path, item.getAsJsonObject()));
   }
 
   /** Paths share operations through YAML aliases, but each operationId must be unique. */
@@ -44,7 +47,8 @@ final class PlainRoutes {
     JsonElement suffix = item.remove("x-id-suffix");
     for (String verb : item.keySet()) {
       if (suffix != null && item.get(verb) instanceof JsonObject operation) {
-        operation.addProperty("operationId", operation.get("operationId").getAsString() + suffix.getAsString());
+        operation.addProperty(
+            "operationId", operation.get("operationId").getAsString() + suffix.getAsString());
       }
     }
     routes.addAll(PlainRoute.of(path, item));

@@ -1,6 +1,5 @@
 package io.byssus.dispatcher.writes;
 
-import io.byssus.proto.log.v1.MustHaveTag;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.byssus.model.ErrorCode;
@@ -23,6 +22,7 @@ import io.byssus.proto.kv.v1.WriterStamp;
 import io.byssus.proto.log.v1.Condition;
 import io.byssus.proto.log.v1.ConflictRule;
 import io.byssus.proto.log.v1.Lifetime;
+import io.byssus.proto.log.v1.MustHaveTag;
 import io.byssus.proto.log.v1.NamespaceRules;
 import io.byssus.proto.log.v1.Operation;
 import io.byssus.proto.log.v1.Write;

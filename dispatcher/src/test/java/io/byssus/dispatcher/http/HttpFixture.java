@@ -3,12 +3,11 @@ package io.byssus.dispatcher.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.util.Map;
-import io.byssus.model.GrpcErrors;
 import com.google.protobuf.ByteString;
 import io.byssus.dispatcher.http.HttpSocket.Response;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
+import io.byssus.model.GrpcErrors;
 import io.byssus.proto.internal.v1.ControlPlaneServiceGrpc.ControlPlaneServiceImplBase;
 import io.byssus.proto.kv.v1.GetRequest;
 import io.byssus.proto.kv.v1.GetResponse;
@@ -35,6 +34,7 @@ import java.io.IOException;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -76,7 +76,8 @@ final class HttpFixture implements AutoCloseable {
     this(limits, maxCalls, NodeSecurity.OFF);
   }
 
-  HttpFixture(PortLimits limits, int maxCalls, NodeSecurity security, BindableService... more) throws IOException {
+  HttpFixture(PortLimits limits, int maxCalls, NodeSecurity security, BindableService... more)
+      throws IOException {
     var services =
         GrpcListener.on(ANY, new Readiness(), metrics)
             .security(security)
@@ -231,7 +232,11 @@ final class HttpFixture implements AutoCloseable {
     private static void failIfAsked(String namespace) {
       if (namespace.equals("quota")) {
         throw new ByssusException(
-            ErrorCode.OVERLOADED, "as requested", List.of(), Map.of(GrpcErrors.RETRY_AFTER_MS, "2001"), null);
+            ErrorCode.OVERLOADED,
+            "as requested",
+            List.of(),
+            Map.of(GrpcErrors.RETRY_AFTER_MS, "2001"),
+            null);
       }
       if (ErrorCode.named(namespace).isPresent()) {
         throw new ByssusException(ErrorCode.valueOf(namespace), "as requested");

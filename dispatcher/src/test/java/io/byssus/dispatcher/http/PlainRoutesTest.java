@@ -41,8 +41,7 @@ final class PlainRoutesTest {
       assertEquals(412, send(verb, RECORD, "If-Match: " + otherHash).status());
       assertEquals(412, send(verb, RECORD, "If-Match: W/" + tag).status());
       assertEquals(412, send(verb, RECORD, "If-Match: \"x\"", "If-None-Match: *").status());
-      assertEquals(
-          304, send(verb, RECORD, "If-Match: " + tag, "If-None-Match: W/" + tag).status());
+      assertEquals(304, send(verb, RECORD, "If-Match: " + tag, "If-None-Match: W/" + tag).status());
     }
   }
 

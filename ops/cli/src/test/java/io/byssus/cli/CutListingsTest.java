@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
 import io.byssus.cli.core.ExitCodes;
+import io.byssus.model.Position;
 import io.byssus.proto.admin.v1.AdminServiceGrpc.AdminServiceImplBase;
 import io.byssus.proto.admin.v1.GetTrafficRequest;
 import io.byssus.proto.admin.v1.GetTrafficResponse;
@@ -29,8 +30,12 @@ final class CutListingsTest {
   static void start() throws IOException {
     dispatcher = new ScriptedDispatcher(new Queue(), new Traffic());
     var documents = ScanShardResponse.newBuilder();
+    documents.getContextBuilder().setPosition(Position.pack(1, 0));
     for (int i = 0; i < 101; i++) {
-      documents.addRecordsBuilder().getKeyBuilder().setPartitionKey(ByteString.copyFromUtf8("k" + i));
+      documents
+          .addRecordsBuilder()
+          .getKeyBuilder()
+          .setPartitionKey(ByteString.copyFromUtf8("k" + i));
     }
     dispatcher.shards.put(0, List.of(documents.build()));
   }

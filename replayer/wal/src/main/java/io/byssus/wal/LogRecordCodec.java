@@ -199,8 +199,10 @@ public final class LogRecordCodec {
   }
 
   private static boolean hasUnknownFields(Condition condition) {
-    return unknown(condition) || unknown(condition.getAbsent()) || unknown(condition.getPresent())
- || condition.hasTagIn() && Formats.unknownField(condition.getTagIn()).isPresent();
+    return unknown(condition)
+        || unknown(condition.getAbsent())
+        || unknown(condition.getPresent())
+        || condition.hasTagIn() && Formats.unknownField(condition.getTagIn()).isPresent();
   }
 
   private static boolean hasUnknownFields(Lifetime lifetime) {

@@ -4,10 +4,8 @@ import static io.byssus.storage.LogBuilder.bytes;
 import static io.byssus.storage.LogBuilder.stamp;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.byssus.model.RecordTags;
-import io.byssus.proto.log.v1.MustHaveTag;
-import io.byssus.proto.log.v1.RecordTag;
 import io.byssus.model.Position;
+import io.byssus.model.RecordTags;
 import io.byssus.proto.internal.v1.OutcomeKind;
 import io.byssus.proto.internal.v1.WriteOutcome;
 import io.byssus.proto.kv.v1.WriteFailure;
@@ -16,7 +14,9 @@ import io.byssus.proto.log.v1.Condition;
 import io.byssus.proto.log.v1.Increment;
 import io.byssus.proto.log.v1.MustBeAbsent;
 import io.byssus.proto.log.v1.MustBePresent;
+import io.byssus.proto.log.v1.MustHaveTag;
 import io.byssus.proto.log.v1.Operation;
+import io.byssus.proto.log.v1.RecordTag;
 import io.byssus.proto.log.v1.WriterStamp;
 import java.nio.file.Path;
 import java.util.List;
@@ -107,7 +107,9 @@ class ConditionsTest {
   }
 
   private static Condition tagIn(RecordTag... tags) {
-    return Condition.newBuilder().setTagIn(MustHaveTag.newBuilder().addAllTags(List.of(tags))).build();
+    return Condition.newBuilder()
+        .setTagIn(MustHaveTag.newBuilder().addAllTags(List.of(tags)))
+        .build();
   }
 
   @Test

@@ -59,7 +59,8 @@ final class AdminTrafficCommand extends ClientCommand {
     @Option(
         names = "--hot-keys",
         paramLabel = "NAME",
-        description = "List up to 10 most requested partition keys of this namespace, from a sample.")
+        description =
+            "List up to 10 most requested partition keys of this namespace, from a sample.")
     private String hotKeys;
   }
 
@@ -152,7 +153,9 @@ final class AdminTrafficCommand extends ClientCommand {
     }
     output.print(streams, samples, AdminTrafficCommand::json, table, ifEmpty);
     if (!output.json() && samples.size() > ROWS) {
-      streams.err().printf("showing the last %d of %d samples; --json lists all%n", ROWS, samples.size());
+      streams
+          .err()
+          .printf("showing the last %d of %d samples; --json lists all%n", ROWS, samples.size());
     }
   }
 

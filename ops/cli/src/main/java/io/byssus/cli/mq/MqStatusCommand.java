@@ -54,7 +54,9 @@ final class MqStatusCommand extends ClientCommand {
     QueueStatus status = target.status();
     print(status);
     if (status.ended().size() > ended) {
-      streams.err().printf("showing the last %d finished changes; --ended 1000 lists up to 1,000%n", ended);
+      streams
+          .err()
+          .printf("showing the last %d finished changes; --ended 1000 lists up to 1,000%n", ended);
     }
     while (watch) {
       QueueStatus next = target.await(status);

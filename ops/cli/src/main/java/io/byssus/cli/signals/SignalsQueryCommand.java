@@ -43,7 +43,9 @@ final class SignalsQueryCommand extends ClientCommand {
       names = "--latest",
       paramLabel = "N",
       defaultValue = "0",
-      description = "Only the latest N results of each user, the newest first; 0: the first 1,000. Default: 0")
+      description =
+          "Only the latest N results of each user, the newest first; 0: the first 1,000. Default:"
+              + " 0")
   private int latest;
 
   @Option(
