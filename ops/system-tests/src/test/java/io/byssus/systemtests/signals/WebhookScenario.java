@@ -288,6 +288,9 @@ final class WebhookScenario {
       var headers = HttpHeaders.of(exchange.getRequestHeaders(), (name, value) -> true);
       boolean notifies = exchange.getRequestURI().getPath().equals("/nudge");
       int status = notifies && rejects.getAndSet(false) ? 422 : 200;
+      if (status == 422) {
+        exchange.getResponseHeaders().add("Byssus-Dead-Letter", "true");
+      }
       String id = headers.firstValue("webhook-id").orElseThrow();
       (notifies ? notifications : calls)
           .add(new Request(id, isSigned(body, headers), JsonValues.readObject(body)));

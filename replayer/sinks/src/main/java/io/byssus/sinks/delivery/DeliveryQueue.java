@@ -14,7 +14,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
@@ -36,17 +35,18 @@ public final class DeliveryQueue {
   /** How long a kept generation leaves an input to the serving one, before it calls by itself. */
   private static final long DEFERRAL_MS = 2_000;
 
+  /** The sum of {@link Lane#excess} up to which partitions read past their failing keys. */
+  private static final int MAX_EXCESS = 8;
+
   private final SenderSettings settings;
+  private final RequestQueue requests;
   private final RetryPlanner retries;
   private final KeyIndexes indexes;
   private final Map<Integer, Lane> lanes = new TreeMap<>();
   private final Queue<Row> toLookUp = new ArrayDeque<>();
   private final Queue<Row> deferred = new ArrayDeque<>();
-  private final Queue<Row> toSend = new ArrayDeque<>();
   private final Queue<Task> toWrite = new ArrayDeque<>();
-  private final Queue<Row> toRetry = new PriorityQueue<>(Comparator.comparingLong(r -> r.retryMs));
   private int lookUps;
-  private int requests;
   private int writes;
   private long resultBytes;
   private boolean draining;
@@ -58,15 +58,20 @@ public final class DeliveryQueue {
    * @param failingKeys the keys whose last request failed
    * @param oldest the key that has been failing for the longest time
    */
-  public record Status(long pending, long failingKeys, Optional<Failure> oldest) {}
+  public record Status(long pending, long failingKeys, Optional<Failure> oldest, ReceiverState receiver) {}
 
   /** A key whose request is being retried, and the reason of its last failure. */
   public record Failure(ByteString key, String reason) {}
 
   /** Has no partitions yet. */
   public DeliveryQueue(SenderSettings settings, RandomGenerator random) {
+    this(settings, BlameLimits.DEFAULT, random);
+  }
+
+  DeliveryQueue(SenderSettings settings, BlameLimits limits, RandomGenerator random) {
     this.settings = settings;
-    this.retries = new RetryPlanner(random);
+    this.requests = new RequestQueue(settings.concurrency(), random);
+    this.retries = new RetryPlanner(limits, requests, random);
     this.indexes = new KeyIndexes(settings.maxKeys());
   }
 
@@ -82,7 +87,7 @@ public final class DeliveryQueue {
 
   /** Whether no request or write is unfinished. */
   public synchronized boolean isDrained() {
-    return requests == 0 && writes == 0 && toWrite.isEmpty();
+    return requests.isIdle() && writes == 0 && toWrite.isEmpty();
   }
 
   /** Whether no delivery is unfinished. */
@@ -95,7 +100,8 @@ public final class DeliveryQueue {
     lanes.values().forEach(lane -> lane.closed = true);
     lanes.clear();
     indexes.clear();
-    List.of(toLookUp, deferred, toSend, toWrite, toRetry).forEach(Queue::clear);
+    List.of(toLookUp, deferred, toWrite).forEach(Queue::clear);
+    requests.clear();
     resultBytes = 0;
     draining = false;
   }
@@ -106,7 +112,7 @@ public final class DeliveryQueue {
     for (Lane lane : lanes.values()) {
       lane.reader
           .position()
-          .filter(at -> !lane.isFull())
+          .filter(at -> !isFull(lane))
           .ifPresent(at -> all.put(lane.partition, at));
     }
     return all;
@@ -114,7 +120,13 @@ public final class DeliveryQueue {
 
   /** The partitions that take no more changes until some deliveries are finished. */
   public synchronized Set<Integer> fullPartitions() {
-    return lanes.values().stream().filter(Lane::isFull).map(it -> it.partition).collect(toSet());
+    return lanes.values().stream().filter(this::isFull).map(it -> it.partition).collect(toSet());
+  }
+
+  private boolean isFull(Lane lane) {
+    return lane.isFull()
+        && (!lane.isStalled()
+            || lanes.values().stream().mapToDouble(Lane::excess).sum() >= MAX_EXCESS);
   }
 
   /** Adds the changes before offset {@code next}, unless the partition has moved since the read. */
@@ -155,29 +167,15 @@ public final class DeliveryQueue {
 
   /** Takes the tasks that may begin now. */
   public synchronized List<Task> tasks(long nowMs) {
-    while (!toRetry.isEmpty() && toRetry.peek().retryMs <= nowMs) {
-      toSend.add(toRetry.remove());
-    }
     while (!deferred.isEmpty() && deferred.peek().retryMs <= nowMs) {
       toLookUp.add(deferred.remove());
     }
     List<Task> tasks = new ArrayList<>();
     boolean open = !draining && resultBytes < MAX_RESULT_BYTES;
-    boolean sends = open && toWrite.size() < MAX_WRITES && nowMs >= retries.pausedUntilMs();
-    while (sends && requests < settings.concurrency() && !toSend.isEmpty()) {
-      Row row = toSend.remove();
-      Item first = row.waiting.getFirst();
-      // Only once for each attempt, or a row that keeps changing would never be sent.
-      if (settings.store() && row.waiting.size() > 1 && !first.superseded) {
-        first.superseded = true;
-        row.lane.supersede(row);
-        release(row);
-      } else {
-        requests++;
-        tasks.add(new Task(Step.SEND, first, Outcome.DONE, nowMs));
+    if (open && toWrite.size() < MAX_WRITES) {
+      for (var next = requests.poll(nowMs); next.isPresent(); next = requests.poll(nowMs)) {
+        send(next.get(), nowMs).ifPresent(tasks::add);
       }
-    }
-    if (sends && requests < settings.concurrency()) {
       probe(nowMs).ifPresent(tasks::add);
     }
     for (; open && lookUps < MAX_LOOK_UPS && !toLookUp.isEmpty(); lookUps++) {
@@ -189,20 +187,29 @@ public final class DeliveryQueue {
     return tasks;
   }
 
-  /**
-   * Repeats an answered request while only failing rows remain, which would otherwise never become
-   * dead letters. Only a storing sink has such a request, because its receiver has no side effects.
-   */
+  private Optional<Task> send(Row row, long nowMs) {
+    Item first = row.waiting.getFirst();
+    // Only once for each attempt, or a row that keeps changing would never be sent.
+    boolean outdated = settings.store() && row.waiting.size() > 1 && !first.superseded;
+    if (!outdated || retries.awaitsLastAttempt(row)) {
+      return Optional.of(requests.start(first, nowMs));
+    }
+    first.superseded = true;
+    row.lane.supersede(row);
+    release(row);
+    return Optional.empty();
+  }
+
+  /** Full partitions come last, because they may not have read the deletion of their probe. */
   private Optional<Task> probe(long nowMs) {
-    if (toRetry.isEmpty()
-        || !retries.needsProbe(toRetry.peek(), toRetry.size() + requests, nowMs)) {
+    if (!retries.needsProbe(nowMs)) {
       return Optional.empty();
     }
-    for (Lane lane : lanes.values()) {
-      if (lane.canProbe()) {
-        retries.probeStarted(nowMs);
-        requests++;
-        return Optional.of(new Task(Step.SEND, lane.probe(), Outcome.DONE, nowMs));
+    for (Lane lane : lanes.values().stream().sorted(Comparator.comparing(Lane::isFull)).toList()) {
+      Optional<Item> probe = lane.probe(requests::withdraw);
+      if (probe.isPresent()) {
+        retries.probeStarted();
+        return Optional.of(requests.start(probe.get(), nowMs));
       }
     }
     return Optional.empty();
@@ -213,10 +220,13 @@ public final class DeliveryQueue {
     Row row = task.item.row;
     switch (task.step()) {
       case LOOK_UP -> lookUps--;
-      case SEND -> requests--;
+      case SEND -> requests.ended(task);
       case RECORD, DEAD_LETTER -> writes--;
     }
-    if (row.lane.closed) {
+    if (task.item.probe) {
+      probed(task, outcome, nowMs);
+      return;
+    } else if (row.lane.closed) {
       return;
     }
     switch (task.step()) {
@@ -240,6 +250,7 @@ public final class DeliveryQueue {
     }
     item.lookedUp = true;
     if (outcome instanceof Outcome.Accepted known) {
+      row.retry = null;
       finish(row.waiting.remove(), known.response());
     }
     release(row);
@@ -247,23 +258,38 @@ public final class DeliveryQueue {
 
   private void responded(Task task, Outcome outcome, long nowMs) {
     Row row = task.item.row;
-    if (task.item.probe) {
-      retries.probeEnded(task, outcome, nowMs);
-    } else if (outcome instanceof Outcome.Failed failure) {
-      if (retries.retries(row, failure, nowMs)) {
+    if (outcome instanceof Outcome.Failed failure) {
+      if (retries.retries(task, failure, nowMs)) {
         task.item.superseded = false;
-        toRetry.add(row);
+        requests.delay(row);
         return;
       }
-      String reason = failure.reason() + ", while it accepted other keys";
+      String reason = failure.reason() + ", while it accepted other requests";
       write(row, Step.DEAD_LETTER, new Outcome.Rejected(reason));
     } else if (outcome instanceof Outcome.Rejected) {
+      row.retry = null;
       write(row, Step.DEAD_LETTER, outcome);
     } else {
-      retries.succeeded(row, task.startMs);
+      retries.accepted(task, nowMs);
+      if (!settings.store()) {
+        row.lane.answered = task.delivery();
+      }
       write(row, Step.RECORD, outcome);
     }
     release(row);
+  }
+
+  private void probed(Task task, Outcome outcome, long nowMs) {
+    retries.probeEnded(task, outcome, nowMs);
+    Row row = task.item.row;
+    if (row.lane.closed) {
+      return;
+    }
+    if (task.retry) {
+      requests.delay(row);
+    } else {
+      release(row);
+    }
   }
 
   private void release(Row row) {
@@ -282,10 +308,14 @@ public final class DeliveryQueue {
       } else if (!change.sendable()) {
         write(row, Step.DEAD_LETTER, new Outcome.Rejected(change.body().toStringUtf8()));
       } else if (settings.store() && change.deleted()) {
+        row.retry = null;
         write(row, Step.RECORD, Outcome.DONE);
+      } else if (conditional && !first.lookedUp) {
+        row.busy = true;
+        toLookUp.add(row);
       } else {
         row.busy = true;
-        (conditional && !first.lookedUp ? toLookUp : toSend).add(row);
+        requests.add(row);
       }
     }
     if (row.waiting.isEmpty() && row.writes == 0) {
@@ -294,6 +324,10 @@ public final class DeliveryQueue {
   }
 
   private void write(Row row, Step step, Outcome cause) {
+    Delivery delivery = row.waiting.getFirst().delivery;
+    if (step == Step.DEAD_LETTER && delivery.change().deleted()) {
+      row.lane.forget(delivery);
+    }
     row.writes++;
     toWrite.add(new Task(step, row.waiting.remove(), cause, 0));
   }
@@ -347,13 +381,14 @@ public final class DeliveryQueue {
     List<Row> failing =
         lanes.values().stream()
             .flatMap(lane -> lane.rows.values().stream())
-            .filter(row -> row.backoff != null)
+            .filter(row -> row.retry != null)
             .toList();
     return new Status(
         lanes.values().stream().mapToLong(Lane::size).sum(),
         failing.size(),
         failing.stream()
-            .min(Comparator.comparingLong(row -> row.failingSinceMs))
-            .map(row -> new Failure(row.key, row.failure)));
+            .min(Comparator.comparingLong(row -> row.retry.sinceMs))
+            .map(row -> new Failure(row.key, row.retry.failure.reason())),
+        failing.isEmpty() ? ReceiverState.AVAILABLE : retries.receiverState());
   }
 }

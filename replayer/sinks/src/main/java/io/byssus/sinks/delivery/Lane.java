@@ -1,7 +1,6 @@
 package io.byssus.sinks.delivery;
 
 import com.google.protobuf.ByteString;
-import io.byssus.clustermap.Backoff;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -9,12 +8,15 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** The unfinished deliveries and uncommitted results of one partition. */
 final class Lane {
   private static final long MAX_BYTES = 2 << 20;
+  private static final int MAX_STALLED_KEYS = 100;
 
   final int partition;
   final PartitionReader reader;
@@ -23,7 +25,7 @@ final class Lane {
   Cursor committed;
   boolean closed;
 
-  /** With {@code store}: the last input that has a response and is still current; may be null. */
+  /** The last accepted change; with {@code store}, only while it is current. May be null. */
   Delivery answered;
 
   private final SenderSettings settings;
@@ -67,10 +69,8 @@ final class Lane {
     int writes;
 
     /** Null unless the key's last request failed. */
-    Backoff backoff;
+    Retry retry;
 
-    String failure;
-    long failingSinceMs;
     long retryMs;
 
     Row(Lane lane, Change first) {
@@ -115,6 +115,9 @@ final class Lane {
     replace(first, second.delivery);
     remove(second);
     row.waiting.addFirst(first);
+    if (row.retry != null) {
+      row.retry.ofChange = null;
+    }
   }
 
   private void replace(Item item, Delivery newer) {
@@ -134,27 +137,67 @@ final class Lane {
     results.add(result);
     if (!result.response().isEmpty()) {
       answered = delivery;
-    } else if (answered != null && answered.change().row().equals(delivery.change().row())) {
+    } else {
+      forget(delivery);
+    }
+  }
+
+  /** Prevents probes with an earlier change of this delivery's key. */
+  void forget(Delivery delivery) {
+    if (answered != null && answered.change().row().equals(delivery.change().row())) {
       answered = null;
     }
   }
 
-  /** Whether {@link #answered} may be repeated. A full partition may not have read its deletion. */
-  boolean canProbe() {
-    return answered != null && !isFull() && !rows.containsKey(answered.change().row());
-  }
-
-  /** Begins a probe. Later changes of its key wait until the row is no longer busy. */
-  Item probe() {
-    var row = new Row(this, answered.change());
-    row.busy = true;
-    rows.put(row.id, row);
+  /**
+   * Begins a probe if {@link #answered} may be repeated. Later changes of its key wait until the
+   * row is no longer busy.
+   *
+   * @param withdraw takes a row out of the requests' queue, if the row is waiting for a retry
+   */
+  Optional<Item> probe(Predicate<Row> withdraw) {
+    if (answered == null) {
+      return Optional.empty();
+    }
+    Row row = rows.get(answered.change().row());
+    if (row == null) {
+      row = new Row(this, answered.change());
+      row.busy = true;
+      rows.put(row.id, row);
+    } else if (settings.store()
+        || row.retry == null
+        || !row.retry.isRejected()
+        || !withdraw.test(row)) {
+      return Optional.empty();
+    }
     var item = new Item(row, committed, answered);
     item.probe = true;
-    return item;
+    return Optional.of(item);
   }
 
-  /** Whether reading has to pause. */
+  /** Whether the row's first delivery belongs to the first load of a storing sink. */
+  boolean isLoading(Row row) {
+    return settings.store() && !row.waiting.getFirst().checkpoint.loaded();
+  }
+
+  /** Whether other changes, or the readers of stored responses, wait for a row's first delivery. */
+  boolean blocksOthers(Row row) {
+    return settings.store() || row.waiting.size() > 1 || isFull() || reader.awaitsHandover();
+  }
+
+  /** Whether all deliveries belong to a few failing keys. */
+  boolean isStalled() {
+    return rows.size() < Math.min(settings.maxPending(), MAX_STALLED_KEYS)
+        && rows.values().stream().allMatch(row -> row.retry != null);
+  }
+
+  /** By how much the deliveries exceed the partition's limits, as a multiple of those limits. */
+  double excess() {
+    double load = Math.max((double) size() / settings.maxPending(), (double) bytes / MAX_BYTES);
+    return Math.max(0, load - 1);
+  }
+
+  /** Whether the deliveries have reached a limit. */
   boolean isFull() {
     return pending.size() >= settings.maxPending() || bytes >= MAX_BYTES;
   }

@@ -8,6 +8,9 @@ public final class Task {
   final Lane.Item item;
   final long startMs;
 
+  /** Whether the key had failed when the task began. */
+  final boolean retry;
+
   /** The kinds of actions. Only {@link #SEND} may fail; the caller retries the others. */
   public enum Step {
     /** Reads the ledger or the cache: {@link Outcome.Accepted} or {@link Outcome.Missing}. */
@@ -26,6 +29,7 @@ public final class Task {
     this.delivery = item.delivery;
     this.cause = cause;
     this.startMs = startMs;
+    this.retry = item.row.retry != null;
   }
 
   /** What to do. */

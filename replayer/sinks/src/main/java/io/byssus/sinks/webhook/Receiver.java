@@ -6,7 +6,7 @@ import io.byssus.model.Limits;
 import io.byssus.runtime.net.HttpCalls;
 import io.byssus.sinks.WebhookSpec;
 import io.byssus.sinks.delivery.Outcome;
-import java.net.InetAddress;
+import io.byssus.sinks.delivery.Outcome.Kind;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.net.http.HttpClient;
@@ -17,9 +17,7 @@ import java.time.Duration;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
-import java.util.Arrays;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -31,12 +29,14 @@ import java.util.function.UnaryOperator;
  * neither the URL's path nor a response's body, which may hold secrets. Thread-safe.
  */
 final class Receiver {
+  /** With the value {@code true} and a 4xx status, makes the change a dead letter at once. */
+  static final String DEAD_LETTER_HEADER = "Byssus-Dead-Letter";
+
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
-  private static final Set<Integer> REJECTIONS = Set.of(400, 413, 422);
-  private static final int TOO_MANY_REQUESTS = 429;
 
   private final URI url;
+  private final ReceiverAddress address;
   private final String name;
   private final boolean store;
   private final WebhookSecrets secrets;
@@ -44,7 +44,12 @@ final class Receiver {
   private final HttpClient http;
 
   Receiver(WebhookSpec spec, UnaryOperator<String> files, Clock clock, Executor executor) {
+    this(spec, ReceiverAddress.of(URI.create(spec.url())), files, clock, executor);
+  }
+
+  Receiver(WebhookSpec spec, ReceiverAddress address, UnaryOperator<String> files, Clock clock, Executor executor) {
     this.url = URI.create(spec.url());
+    this.address = address;
     this.name = "the receiver at " + spec.address();
     this.store = spec.store();
     this.clock = clock;
@@ -53,6 +58,7 @@ final class Receiver {
         HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
             .followRedirects(HttpClient.Redirect.NEVER)
+            .proxy(address.route())
             .connectTimeout(CONNECT_TIMEOUT)
             .executor(executor);
     secrets.sslContext().ifPresent(builder::sslContext);
@@ -62,8 +68,7 @@ final class Receiver {
   /** Sends one request. May block to resolve the host's name; the future never fails. */
   CompletableFuture<Outcome> send(Message message) {
     try {
-      // The JVM caches the result, so the HTTP client normally connects to one of these addresses.
-      Optional<String> refusal = refusal(InetAddress.getAllByName(url.getHost()));
+      Optional<String> refusal = address.refusal();
       if (refusal.isPresent()) {
         return CompletableFuture.completedFuture(failed(refusal.get()));
       }
@@ -84,14 +89,6 @@ final class Receiver {
     } catch (RuntimeException e) {
       return CompletableFuture.completedFuture(failed("was not called: " + e.getMessage()));
     }
-  }
-
-  /** Why a host with these addresses must not be called. */
-  static Optional<String> refusal(InetAddress... addresses) {
-    return Arrays.stream(addresses)
-        .filter(WebhookSpec::isLinkLocal)
-        .findFirst()
-        .map(it -> "is refused, because it resolves to link-local address " + it.getHostAddress());
   }
 
   private HttpRequest request(Message message) {
@@ -119,23 +116,37 @@ final class Receiver {
   private Outcome unsuccessful(HttpResponse.ResponseInfo response) {
     int status = response.statusCode();
     String reason = name + " returned status " + status;
-    if (REJECTIONS.contains(status)) {
-      return new Outcome.Rejected(reason);
+    Optional<String> deadLetter = response.headers().firstValue(DEAD_LETTER_HEADER);
+    if (status / 100 == 4 && deadLetter.filter("true"::equalsIgnoreCase).isPresent()) {
+      return new Outcome.Rejected(reason + " with the header " + DEAD_LETTER_HEADER);
     }
+    Optional<Long> delayMs = response.headers().firstValue("Retry-After").map(this::delayMs);
+    Kind kind =
+        switch (status) {
+          case 400, 413, 422 -> Kind.REJECTED;
+          case 410 -> Kind.GONE;
+          case 429 -> Kind.THROTTLED;
+          case 502, 504 -> delayMs.isPresent() ? Kind.THROTTLED : Kind.OVERLOADED;
+          case 503 -> delayMs.isPresent() ? Kind.THROTTLED : Kind.ERROR;
+          default -> Kind.ERROR;
+        };
     return new Outcome.Failed(
         status / 100 == 3 ? reason + ", but redirects are not followed" : reason,
-        response.headers().firstValue("Retry-After").map(this::delayMs).orElse(0L),
-        status == TOO_MANY_REQUESTS);
+        delayMs.orElse(0L),
+        kind);
   }
 
   private Outcome stored(Optional<ByteString> body) {
     if (body.isEmpty()) {
-      return new Outcome.Rejected(
-          name + " returned more than " + Limits.MAX_VALUE_BYTES + " bytes");
+      return invalid("more than " + Limits.MAX_VALUE_BYTES + " bytes");
     }
     return isObject(body.get())
         ? new Outcome.Accepted(body.get())
-        : new Outcome.Rejected(name + " returned a body that is not a JSON object in UTF-8");
+        : invalid("a body that is not a JSON object in UTF-8");
+  }
+
+  private Outcome invalid(String body) {
+    return new Outcome.Failed(name + " returned " + body, 0, Kind.REJECTED);
   }
 
   /** The body is embedded in a record as it is, so it may have no byte order mark either. */
@@ -150,8 +161,8 @@ final class Receiver {
   }
 
   private long delayMs(String retryAfter) {
-    if (retryAfter.matches("[0-9]{1,9}")) {
-      return 1_000 * Long.parseLong(retryAfter);
+    if (retryAfter.matches("[0-9]+")) {
+      return (long) (1_000 * Double.parseDouble(retryAfter));
     }
     try {
       var time = ZonedDateTime.parse(retryAfter, DateTimeFormatter.RFC_1123_DATE_TIME);
@@ -167,6 +178,6 @@ final class Receiver {
   }
 
   private Outcome failed(String what) {
-    return new Outcome.Failed(name + " " + what, 0, false);
+    return new Outcome.Failed(name + " " + what, 0, Kind.ERROR);
   }
 }

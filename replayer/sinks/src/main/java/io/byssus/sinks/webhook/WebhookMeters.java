@@ -3,6 +3,7 @@ package io.byssus.sinks.webhook;
 import io.byssus.runtime.Meters;
 import io.byssus.sinks.delivery.DeliveryQueue;
 import io.byssus.sinks.delivery.Outcome;
+import io.byssus.sinks.delivery.ReceiverState.Condition;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
@@ -36,6 +37,18 @@ final class WebhookMeters implements AutoCloseable {
             "byssus.webhook.failing.keys",
             "Keys whose request is being retried",
             () -> (double) status.get().failingKeys())
+        .gauge(
+            "byssus.webhook.outage",
+            "1 if no request has succeeded since requests began to fail, otherwise 0",
+            () -> status.get().receiver().condition() == Condition.AVAILABLE ? 0.0 : 1.0)
+        .gauge(
+            "byssus.webhook.throttled",
+            "1 if the receiver has asked for fewer requests, otherwise 0",
+            () -> status.get().receiver().condition() == Condition.THROTTLED ? 1.0 : 0.0)
+        .gauge(
+            "byssus.webhook.gone",
+            "1 if the sink only probes, because the receiver returned status 410, otherwise 0",
+            () -> status.get().receiver().condition() == Condition.GONE ? 1.0 : 0.0)
         .gauge(
             "byssus.webhook.lag",
             "Changes that this replayer has yet to send",

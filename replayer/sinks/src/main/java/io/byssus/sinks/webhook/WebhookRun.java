@@ -1,6 +1,5 @@
 package io.byssus.sinks.webhook;
 
-import com.google.common.base.Ascii;
 import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
@@ -18,6 +17,7 @@ import io.byssus.sinks.WebhookSpec;
 import io.byssus.sinks.delivery.Cursor;
 import io.byssus.sinks.delivery.DeliveryQueue;
 import io.byssus.sinks.delivery.HandoverPlanner;
+import io.byssus.sinks.delivery.ReceiverState;
 import io.byssus.sinks.tracking.TrackerPlan;
 import io.byssus.sinks.tracking.TrackerRun;
 import io.byssus.tables.TableGeneration;
@@ -42,7 +42,6 @@ public final class WebhookRun implements GenerationRun {
   private static final Duration WAITING = Duration.ofMillis(200);
   private static final Duration IDLE = Duration.ofMillis(500);
   private static final Duration REPORTED_STALL = Duration.ofSeconds(30);
-  private static final int MAX_SHOWN_KEY_LENGTH = 200;
   private static final Map<String, String> REPLAY_SETTINGS =
       Map.of("cleanup.policy", "delete", "retention.ms", "" + Duration.ofDays(7).toMillis());
 
@@ -281,7 +280,7 @@ public final class WebhookRun implements GenerationRun {
   private DeliveryQueue.Status status() {
     return sender
         .map(it -> it.queue().status())
-        .orElseGet(() -> new DeliveryQueue.Status(0, 0, Optional.empty()));
+        .orElseGet(() -> new DeliveryQueue.Status(0, 0, Optional.empty(), ReceiverState.AVAILABLE));
   }
 
   private long lag() {
@@ -332,7 +331,7 @@ public final class WebhookRun implements GenerationRun {
             .setLagRecords(lag())
             .setProgress(progress);
     if (problem.isEmpty()) {
-      part.setError(retries(status()));
+      part.setError(ReceiverProblem.of(status()));
     }
     if (!format.problem().isEmpty()) {
       part.addWarnings("a field of 'body' was null, because it failed: " + format.problem());
@@ -346,21 +345,6 @@ public final class WebhookRun implements GenerationRun {
               .formatted(meters.deadLetters(), names.sink()));
     }
     return part.build();
-  }
-
-  /** Names the row that has been failing for the longest time; empty if none fails. */
-  static String retries(DeliveryQueue.Status status) {
-    return status
-        .oldest()
-        .map(
-            failure ->
-                ("%s; keys being retried: %d, the oldest is %s. Fix the receiver, or have it"
-                        + " respond to a row with status 422, which makes that row a dead letter")
-                    .formatted(
-                        failure.reason(),
-                        status.failingKeys(),
-                        Ascii.truncate(failure.key().toStringUtf8(), MAX_SHOWN_KEY_LENGTH, "…")))
-        .orElse("");
   }
 
   @Override

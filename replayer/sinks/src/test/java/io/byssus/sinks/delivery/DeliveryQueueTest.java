@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.byssus.sinks.delivery.ReceiverState.Condition;
 import io.byssus.sinks.delivery.Task.Step;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 class DeliveryQueueTest {
   private static final long MINUTE = 60_000;
-  private static final Outcome FAILURE = new Outcome.Failed("status 500", 0, false);
+  private static final Outcome FAILURE = new Outcome.Failed("status 500", 0, Outcome.Kind.ERROR);
 
   private final DeliveryQueue queue =
       new DeliveryQueue(new SenderSettings(1, 4, false, false, 5, 100), new Random(1));
@@ -44,18 +45,62 @@ class DeliveryQueueTest {
   void aKeyBecomesADeadLetterAfterAnHourWhileOthersContinue() {
     add("bad");
     run(0, "bad");
-    for (int i = 0; i < 20; i++) {
-      add("good");
-      run(1 + i, "bad");
-    }
-    run(59 * MINUTE, "bad");
-    assertEquals(20, log.stream().filter("RECORD good"::equals).count());
+    runWithGoodChanges(1, 59, "bad");
+    assertEquals(59, log.stream().filter("RECORD good"::equals).count());
     var failure = new DeliveryQueue.Failure(ByteString.copyFromUtf8("bad"), "status 500");
-    assertEquals(new DeliveryQueue.Status(1, 1, Optional.of(failure)), queue.status());
+    assertEquals(
+        new DeliveryQueue.Status(1, 1, Optional.of(failure), ReceiverState.AVAILABLE),
+        queue.status());
     assertEquals(0, committedOffset());
-    run(61 * MINUTE, "bad");
+    runWithGoodChanges(60, 62, "bad");
     assertTrue(log.contains("DEAD_LETTER bad"));
-    assertEquals(21, committedOffset());
+    assertEquals(63, committedOffset());
+  }
+
+  @Test
+  void oneSuccessDoesNotMakeADeadLetterOfAKeyThatFailsInTheFollowingOutage() {
+    add("down");
+    run(0, "down");
+    runWithGoodChanges(1, 1, "down");
+    for (int minute = 2; minute < 200; minute++) {
+      run(minute * MINUTE, "down");
+    }
+    assertEquals(1, queue.status().pending());
+  }
+
+  @Test
+  void theEndOfAnOutageEndsTheDelaysOfAllKeys() {
+    add("down1", "down2");
+    for (int minute = 0; minute <= 20; minute++) {
+      run(minute * MINUTE, "down");
+    }
+    assertEquals(new ReceiverState(Condition.DOWN, "status 500", 0), queue.status().receiver());
+    add("good");
+    run(20 * MINUTE + 1, "none");
+    assertEquals(3, committedOffset());
+  }
+
+  @Test
+  void afterStatus410OneRequestAtATimeProbesUntilItSucceeds() {
+    add("a");
+    queue.done(only(0), new Outcome.Failed("410", 0, Outcome.Kind.GONE), 0);
+    add("b", "c", "d");
+    assertEquals(Condition.GONE, queue.status().receiver().condition());
+    assertEquals(List.of(), queue.tasks(MINUTE / 2 - 1));
+    queue.done(only(MINUTE), FAILURE, MINUTE);
+    assertEquals(List.of(), queue.tasks(MINUTE + MINUTE / 2 - 1));
+    run(2 * MINUTE, "none");
+    assertEquals(4, committedOffset());
+  }
+
+  @Test
+  void aGatewayErrorPausesAllKeys() {
+    add("a");
+    queue.done(only(0), new Outcome.Failed("502", 0, Outcome.Kind.OVERLOADED), 0);
+    add("b");
+    assertEquals(Condition.THROTTLED, queue.status().receiver().condition());
+    assertEquals(List.of(), queue.tasks(249));
+    assertEquals(2, queue.tasks(500).size());
   }
 
   @Test
@@ -103,11 +148,9 @@ class DeliveryQueueTest {
     add("down-a", "down-b");
     run(0, "down");
     run(200 * MINUTE, "down-b");
-    run(201 * MINUTE, "down-b");
-    add("good");
-    run(259 * MINUTE, "down-b");
+    runWithGoodChanges(201, 259, "down-b");
     assertEquals(1, queue.status().pending());
-    run(262 * MINUTE, "down-b");
+    runWithGoodChanges(260, 262, "down-b");
     assertTrue(log.contains("DEAD_LETTER down-b"));
   }
 
@@ -115,10 +158,12 @@ class DeliveryQueueTest {
   void aKeyThatFillsItsPartitionIsGivenUpAfterAMinute() {
     add("bad");
     run(0, "bad");
-    add("good");
-    run(1, "bad");
     add("bad", "bad", "bad", "bad");
-    run(2 * MINUTE, "bad");
+    for (long now = 1_000; now < 2 * MINUTE; now += 1_000) {
+      assertTrue(now > MINUTE || !log.contains("DEAD_LETTER bad"));
+      add("good");
+      run(now, "bad");
+    }
     assertTrue(log.contains("DEAD_LETTER bad"));
     assertEquals(Set.of(), queue.fullPartitions());
   }
@@ -126,9 +171,9 @@ class DeliveryQueueTest {
   @Test
   void retryAfterDelaysOneKeyOrAllOfThem() {
     add("a");
-    queue.done(only(0), new Outcome.Failed("503", MINUTE, false), 0);
+    queue.done(only(0), new Outcome.Failed("503", MINUTE, Outcome.Kind.ERROR), 0);
     add("b");
-    queue.done(only(MINUTE - 1), new Outcome.Failed("429", MINUTE, true), MINUTE);
+    queue.done(only(MINUTE - 1), new Outcome.Failed("429", MINUTE, Outcome.Kind.THROTTLED), MINUTE);
     add("c");
     assertEquals(List.of(), queue.tasks(2 * MINUTE - 1));
     assertEquals(3, queue.tasks(2 * MINUTE).size());
@@ -140,7 +185,7 @@ class DeliveryQueueTest {
     int requests = 0;
     for (long now = 0; now < MINUTE; now += 100) {
       for (Task task : queue.tasks(now)) {
-        queue.done(task, new Outcome.Failed("429", 0, true), now);
+        queue.done(task, new Outcome.Failed("429", 0, Outcome.Kind.THROTTLED), now);
         assertEquals(List.of(), queue.tasks(now));
         requests++;
       }
@@ -173,6 +218,15 @@ class DeliveryQueueTest {
         boolean fails = task.step() == Step.SEND && key.startsWith(failing);
         queue.done(task, fails ? FAILURE : Outcome.DONE, nowMs);
       }
+    }
+  }
+
+  /** Adds one change that is accepted in each of these minutes. */
+  private void runWithGoodChanges(int first, int last, String failing) {
+    for (int minute = first; minute <= last; minute++) {
+      add("good");
+      run(minute * MINUTE - 1, failing);
+      run(minute * MINUTE, failing);
     }
   }
 

@@ -304,7 +304,7 @@ final class NotifyingModel {
         }
         return arrives && random.nextInt(5) > 0
             ? Outcome.DONE
-            : new Outcome.Failed("503", 0, false);
+            : new Outcome.Failed("503", 0, Outcome.Kind.ERROR);
       }
       case RECORD ->
           ledger.merge(

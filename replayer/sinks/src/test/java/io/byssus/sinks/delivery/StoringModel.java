@@ -225,7 +225,7 @@ final class StoringModel {
       }
       case SEND -> {
         if (down || key == broken || (task.item.probe && off == DeliveryRule.STORE_PROBE)) {
-          return new Outcome.Failed("500", 0, false);
+          return new Outcome.Failed("500", 0, Outcome.Kind.ERROR);
         } else if (task.item.probe) {
           return new Outcome.Accepted(ByteString.copyFromUtf8("must not be stored"));
         }
@@ -234,7 +234,7 @@ final class StoringModel {
           return new Outcome.Rejected("422");
         }
         return random.nextInt(4) == 0
-            ? new Outcome.Failed("503", 0, false)
+            ? new Outcome.Failed("503", 0, Outcome.Kind.ERROR)
             : new Outcome.Accepted(response);
       }
       case RECORD -> {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class StoringQueueTest {
   private static final int ROWS = 900;
   private static final long MINUTE = 60_000;
-  private static final Outcome FAILURE = new Outcome.Failed("status 500", 0, false);
+  private static final Outcome FAILURE = new Outcome.Failed("status 500", 0, Outcome.Kind.ERROR);
   private static final Outcome RESPONSE = new Outcome.Accepted(ByteString.copyFromUtf8("{}"));
 
   private final DeliveryQueue queue =
@@ -50,7 +50,7 @@ class StoringQueueTest {
   }
 
   @Test
-  void aDeletedRowIsNoProbeAndStatus422EndsTheLoad() {
+  void aDeletedRowIsNoProbeAndAnExplicitRejectionEndsTheLoad() {
     load(List.of(change(0), change(1)));
     runUntil(1_000, FAILURE);
     queue.read(0, new ReadPosition(1, 2), List.of(Change.deletion(change(0).key(), 2, 0)), 3);
@@ -70,12 +70,36 @@ class StoringQueueTest {
     assertEquals(101, queue.status().failingKeys());
   }
 
+  @Test
+  void rowsThatAreRejectedLastEndTheLoadWithinAMinute() {
+    load(IntStream.rangeClosed(0, 10).mapToObj(StoringQueueTest::change).toList());
+    runUntil(MINUTE, ModelReceiver.REJECTION);
+    assertTrue(isLoaded());
+  }
+
+  @Test
+  void manyRejectedRowsEndTheLoadAfterTenMinutes() {
+    load(IntStream.rangeClosed(0, 150).mapToObj(StoringQueueTest::change).toList());
+    runUntil(10 * MINUTE, ModelReceiver.REJECTION);
+    assertEquals(150, queue.status().failingKeys());
+    runUntil(14 * MINUTE, ModelReceiver.REJECTION);
+    assertTrue(isLoaded());
+  }
+
+  @Test
+  void aLoadWhoseRowsAreAllRejectedNeverEnds() {
+    load(List.of(change(1), change(2)));
+    runUntil(90 * MINUTE, ModelReceiver.REJECTION);
+    assertEquals(2, queue.status().failingKeys());
+  }
+
   private void load(List<Change> rows) {
-    queue.open(0, Cursor.storing(1, rows.size()));
+    long end = rows.get(rows.size() - 1).offset() + 1;
+    queue.open(0, Cursor.storing(1, end));
     queue.committed(queue.commits(false));
     // The first pass finds each row's last change, and the second one outputs it.
     for (int pass = 0; pass < 2; pass++) {
-      queue.read(0, new ReadPosition(1, 0), rows, rows.size());
+      queue.read(0, new ReadPosition(1, 0), rows, end);
     }
   }
 

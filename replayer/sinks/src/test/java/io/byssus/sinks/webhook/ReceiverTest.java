@@ -6,15 +6,21 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.net.InetAddresses;
 import com.google.protobuf.ByteString;
 import com.standardwebhooks.Webhook;
 import com.standardwebhooks.exceptions.WebhookVerificationException;
 import com.sun.net.httpserver.HttpServer;
 import io.byssus.sinks.WebhookSpec;
 import io.byssus.sinks.delivery.Outcome;
+import io.byssus.sinks.delivery.Outcome.Kind;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ProxySelector;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.net.http.HttpClient;
 import java.net.http.HttpHeaders;
 import java.time.Clock;
 import java.time.ZoneOffset;
@@ -83,21 +89,62 @@ class ReceiverTest {
   void statusesAreClassifiedAndNoMessageHasThePathOrTheBody() {
     Receiver receiver = receiver(secret('a'), false);
     response = "a secret";
-    for (int code : List.of(400, 413, 422)) {
-      status = code;
-      assertEquals(new Outcome.Rejected(name + " returned status " + code), send(receiver));
-    }
+    Map<Integer, Kind> kinds =
+        Map.of(
+            400, Kind.REJECTED, 413, Kind.REJECTED, 422, Kind.REJECTED, 401, Kind.ERROR, 503, Kind.ERROR,
+            410, Kind.GONE, 429, Kind.THROTTLED, 502, Kind.OVERLOADED, 504, Kind.OVERLOADED);
+    kinds.forEach(
+        (code, kind) -> {
+          status = code;
+          assertEquals(new Outcome.Failed(name + " returned status " + code, 0, kind), send(receiver));
+        });
     status = 429;
     headers = Map.of("Retry-After", "7");
-    assertEquals(new Outcome.Failed(name + " returned status 429", 7_000, true), send(receiver));
+    assertEquals(new Outcome.Failed(name + " returned status 429", 7_000, Kind.THROTTLED), send(receiver));
     status = 503;
     ZonedDateTime later = ZonedDateTime.now(ZoneOffset.UTC).plusHours(1);
     headers = Map.of("Retry-After", DateTimeFormatter.RFC_1123_DATE_TIME.format(later));
     assertTrue(((Outcome.Failed) send(receiver)).retryAfterMs() > 3_000_000);
+    assertEquals(Kind.THROTTLED, kind(receiver));
+    headers = Map.of("Retry-After", "9".repeat(30));
+    assertEquals(Long.MAX_VALUE, ((Outcome.Failed) send(receiver)).retryAfterMs());
     status = 307;
     headers = Map.of("Location", "/elsewhere");
     assertTrue(((Outcome.Failed) send(receiver)).reason().endsWith("redirects are not followed"));
-    assertEquals(6, requests.size());
+    assertEquals(14, requests.size());
+  }
+
+  @Test
+  void onlyAClientErrorWithTheHeaderIsADeadLetterAtOnce() {
+    Receiver receiver = receiver(secret('a'), false);
+    headers = Map.of("byssus-dead-letter", "true");
+    assertEquals(Outcome.DONE, send(receiver));
+    status = 500;
+    assertEquals(Kind.ERROR, kind(receiver));
+    status = 422;
+    assertInstanceOf(Outcome.Rejected.class, send(receiver));
+    headers = Map.of("byssus-dead-letter", "false");
+    assertEquals(Kind.REJECTED, kind(receiver));
+  }
+
+  /** The test's server acts as the proxy, and no name service is called. */
+  @Test
+  void onlyAProxyMayResolveANameAndTheAddressCheckRemains() {
+    ProxySelector proxy = ProxySelector.of(server.getAddress());
+    ReceiverAddress.Resolver unknown =
+        host -> {
+          throw new UnknownHostException(host);
+        };
+    assertEquals(Outcome.DONE, send(routed("hooks.invalid", unknown, proxy)));
+    assertEquals("hooks.invalid", requests.get(0).firstValue("Host").orElseThrow());
+
+    assertFails("UnknownHost", routed("hooks.invalid", unknown, HttpClient.Builder.NO_PROXY));
+    for (String loopback : List.of("0x7f000001", "0177.0.0.01", "017700000001")) {
+      assertFails("UnknownHost", routed(loopback, unknown, proxy));
+    }
+    InetAddress[] linkLocal = {InetAddresses.forString("169.254.1.2")};
+    assertFails("link-local", routed("hooks.invalid", host -> linkLocal, proxy));
+    assertEquals(1, requests.size());
   }
 
   @Test
@@ -108,7 +155,7 @@ class ReceiverTest {
     String large = "{\"a\":\"" + "x".repeat(1 << 20) + "\"}";
     for (String invalid : List.of("", "[1]", "{} {}", "\ufeff{}", large)) {
       response = invalid;
-      assertInstanceOf(Outcome.Rejected.class, send(receiver));
+      assertEquals(Kind.REJECTED, kind(receiver));
     }
     assertEquals(Outcome.DONE, send(receiver(secret('a'), false)));
   }
@@ -119,7 +166,7 @@ class ReceiverTest {
     assertEquals(Outcome.DONE, send(receiver(secret('a'), false)));
     assertInstanceOf(Outcome.Failed.class, send(receiver(secret('a'), true)));
     status = 422;
-    assertInstanceOf(Outcome.Rejected.class, send(receiver(secret('a'), true)));
+    assertEquals(Kind.REJECTED, kind(receiver(secret('a'), true)));
   }
 
   @Test
@@ -140,6 +187,25 @@ class ReceiverTest {
     String url = "http://127.0.0.1:" + server.getAddress().getPort() + "/token";
     var spec = new WebhookSpec(url, "hook", Optional.empty(), Map.of(), 1, false, store);
     return new Receiver(spec, file -> secret, Clock.systemUTC(), ForkJoinPool.commonPool());
+  }
+
+  private static Receiver routed(String host, ReceiverAddress.Resolver names, ProxySelector proxy) {
+    String url = "http://" + host + "/token";
+    return new Receiver(
+        new WebhookSpec(url, "hook", Optional.empty(), Map.of(), 1, false, false),
+        new ReceiverAddress(URI.create(url), names, proxy),
+        file -> secret('a'),
+        Clock.systemUTC(),
+        ForkJoinPool.commonPool());
+  }
+
+  private static void assertFails(String text, Receiver receiver) {
+    String reason = assertInstanceOf(Outcome.Failed.class, send(receiver)).reason();
+    assertTrue(reason.contains(text), reason);
+  }
+
+  private static Kind kind(Receiver receiver) {
+    return assertInstanceOf(Outcome.Failed.class, send(receiver)).kind();
   }
 
   private static Outcome send(Receiver receiver) {

@@ -91,8 +91,8 @@ class WebhookSpecTest {
   @ValueSource(strings = {"169.254.1.2", "fe80::1", "::ffff:169.254.1.2"})
   void aHostIsRefusedIfAnyOfItsAddressesIsLinkLocal(String address) {
     InetAddress loopback = InetAddress.getLoopbackAddress();
-    assertTrue(Receiver.refusal(loopback).isEmpty());
-    assertTrue(Receiver.refusal(loopback, InetAddresses.forString(address)).isPresent());
+    assertTrue(ReceiverAddress.refusal(loopback).isEmpty());
+    assertTrue(ReceiverAddress.refusal(loopback, InetAddresses.forString(address)).isPresent());
   }
 
   private static SinkSpec read(String input, String webhook) {

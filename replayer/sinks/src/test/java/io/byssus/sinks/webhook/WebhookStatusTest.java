@@ -7,6 +7,8 @@ import com.google.protobuf.ByteString;
 import io.byssus.replayer.connect.SecretFiles;
 import io.byssus.sinks.WebhookSpec;
 import io.byssus.sinks.delivery.DeliveryQueue;
+import io.byssus.sinks.delivery.ReceiverState;
+import io.byssus.sinks.delivery.ReceiverState.Condition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,12 +38,34 @@ class WebhookStatusTest {
 
   @Test
   void theOldestFailingRowIsNamedWithTheNextStep() {
-    var failure = new DeliveryQueue.Failure(ByteString.copyFromUtf8("{\"id\":7}"), "status 500");
+    String keys = "; keys being retried: 2, the oldest is {\"id\":7}. ";
+    String skip =
+        " To skip a change, have the receiver respond to it with status 422 and the header"
+            + " 'Byssus-Dead-Letter: true'";
     assertEquals(
-        "status 500; keys being retried: 2, the oldest is {\"id\":7}. Fix the receiver, or have it"
-            + " respond to a row with status 422, which makes that row a dead letter",
-        WebhookRun.retries(new DeliveryQueue.Status(3, 2, Optional.of(failure))));
-    assertEquals("", WebhookRun.retries(new DeliveryQueue.Status(3, 0, Optional.empty())));
+        "status 500"
+            + keys
+            + "Other requests succeed, so these changes become dead letters if they keep failing."
+            + " Fix the receiver."
+            + skip,
+        describe(Condition.AVAILABLE));
+    assertEquals(
+        "last failure"
+            + keys
+            + "No request has succeeded since, so the sink assumes an outage and keeps all changes."
+            + " Check the receiver, its secret and its clock."
+            + skip,
+        describe(Condition.DOWN));
+    assertTrue(describe(Condition.THROTTLED).contains("pause until 1970-01-01T00:10:00Z"));
+    assertTrue(describe(Condition.GONE).endsWith("change 'url', or delete the sink"));
+    var healthy = new DeliveryQueue.Status(3, 0, Optional.empty(), ReceiverState.AVAILABLE);
+    assertEquals("", ReceiverProblem.of(healthy));
+  }
+
+  private static String describe(Condition condition) {
+    var failure = new DeliveryQueue.Failure(ByteString.copyFromUtf8("{\"id\":7}"), "status 500");
+    var receiver = new ReceiverState(condition, "last failure", 600_000);
+    return ReceiverProblem.of(new DeliveryQueue.Status(3, 2, Optional.of(failure), receiver));
   }
 
   private void assertProblem(String start, String end) {
