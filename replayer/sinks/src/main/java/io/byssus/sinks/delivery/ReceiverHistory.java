@@ -5,6 +5,8 @@ final class ReceiverHistory {
   /** A shorter time without a success does not end with a recovery. */
   static final long MIN_OUTAGE_MS = 5_000;
 
+  private static final int MIN_CLEAN_CHANGES = 5;
+  private static final int MIN_CLEAN_STRIKES = 3;
   private static final long NEVER = Long.MAX_VALUE;
 
   private long acceptedChanges;
@@ -28,6 +30,9 @@ final class ReceiverHistory {
     /** The failed attempts after which another request began and succeeded. */
     int strikes;
 
+    /** The failed attempts since the first strike. */
+    int attempts;
+
     long acceptedChanges() {
       return acceptedChanges - changesBefore;
     }
@@ -36,17 +41,25 @@ final class ReceiverHistory {
       return faults - faultsBefore;
     }
 
-    /**
-     * Whether a receiver that fails at random is an implausible cause of the strikes. Laplace's
-     * rule of succession gives the probability of each strike from the other requests' results.
-     */
+    /** Whether the receiver has accepted several changes meanwhile, and has shown no fault. */
+    boolean isClean() {
+      return strikes > 0 && faults() == 0 && acceptedChanges() >= MIN_CLEAN_CHANGES;
+    }
+
+    /** Whether a receiver that fails at random is an implausible cause of the failures. */
     boolean isConclusive(BlameLimits limits) {
+      return (strikes >= limits.minStrikes() && isImprobable(strikes, limits))
+          || (strikes >= MIN_CLEAN_STRIKES && isClean() && isImprobable(attempts, limits));
+    }
+
+    /** Laplace's rule of succession gives each failure's probability from the other requests. */
+    private boolean isImprobable(int failures, BlameLimits limits) {
       double requests = faults() + acceptedChanges() + acceptedProbes - probesBefore;
       double chance = 1;
-      for (int i = 0; i < strikes && chance > limits.maxChance(); i++) {
+      for (int i = 0; i < failures && chance > limits.maxChance(); i++) {
         chance *= (faults() + i + 1) / (requests + i + 2);
       }
-      return strikes >= limits.minStrikes() && chance <= limits.maxChance();
+      return chance <= limits.maxChance();
     }
   }
 
@@ -92,9 +105,9 @@ final class ReceiverHistory {
     faults += count;
   }
 
-  /** Whether a request that began after this time has succeeded. */
-  boolean acceptedAfter(long timeMs, boolean probesCount) {
-    return acceptedStartMs > timeMs || (probesCount && probedStartMs > timeMs);
+  /** Whether a request that began at this time or later has succeeded. */
+  boolean acceptedSince(long timeMs, boolean probesCount) {
+    return acceptedStartMs >= timeMs || (probesCount && probedStartMs >= timeMs);
   }
 
   /** Whether no request has succeeded since a change or a probe began to fail. */

@@ -20,6 +20,8 @@ final class Retry {
   /** The time of the first strike since the last outage; the maximum if there is none. */
   long struckMs = Long.MAX_VALUE;
 
+  long lastStruckMs;
+
   /** The earliest time that the response's {@code Retry-After} allows. */
   long notBeforeMs;
 

@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.byssus.clustermap.Backoff;
 import io.byssus.sinks.delivery.Lane.Row;
+import io.byssus.sinks.delivery.ReceiverHistory.Evidence;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 
@@ -15,8 +16,7 @@ import java.util.random.RandomGenerator;
  * succeeded. An outage therefore causes at most one strike. A receiver that fails at random causes
  * more, but it also accepts keys that have failed, which raises the number of strikes required.
  *
- * <p>If a failing change blocks others and no other change is being sent, a <em>probe</em> repeats
- * an accepted request in its place.
+ * <p>If no other change is being sent, a <em>probe</em> can repeat an accepted request instead.
  */
 final class RetryPlanner {
   static final Duration FIRST_DELAY = Duration.ofMillis(500);
@@ -35,6 +35,7 @@ final class RetryPlanner {
   /** The minimum if a large share of the keys fails, as it does while one shard is down. */
   private static final long GIVE_UP_MANY_MS = Duration.ofMinutes(10).toMillis();
 
+  private static final long RECENT_MS = 1_000;
   private static final int FEW_KEYS = 20;
   private static final int MIN_ACCEPTED_PER_FAILING_KEY = 4;
   private static final int FEW_CHANGES = 3;
@@ -43,6 +44,9 @@ final class RetryPlanner {
   private static final int MAX_BLOCKING_STREAK = 100;
 
   private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
+
+  /** Applies if a change blocks no others. Its attempts in between save most of the probes. */
+  private static final long SLOW_PROBE_INTERVAL_MS = 10_000;
 
   private final BlameLimits limits;
   private final RequestQueue requests;
@@ -117,20 +121,21 @@ final class RetryPlanner {
     int failingKeys = requests.failingKeys() + 1;
     requests.failed(task, failure, retry.ofKey.strikes > 0 && failingKeys <= FEW_KEYS, nowMs);
     boolean overdue = isOverdue(row, failingKeys, nowMs);
-    if (struck && overdue) {
-      if (isBlamed(retry)) {
-        retry.ofChange = null;
-        retry.unexplained = 0;
-        retry.backoff = backoff(retry.changes < FEW_CHANGES ? FIRST_DELAY : SHORT_DELAY);
-        return false;
-      }
+    if (overdue && ((struck && isBlamed(retry)) || floodsPartition(row, nowMs))) {
+      retry.ofChange = null;
+      retry.unexplained = 0;
+      retry.backoff = backoff(retry.changes < FEW_CHANGES ? FIRST_DELAY : SHORT_DELAY);
+      return false;
+    }
+    if (overdue && struck) {
       // With a fixed rhythm, round-robin balancing could send every attempt to the same instance.
       retry.repeats = random.nextInt(limits.maxRepeats() + 1);
       retry.backoff.reset();
     }
-    boolean untested = retry.ofKey.strikes == 0;
+    boolean untested = retry.ofKey.strikes == 0 || history.isDown();
     boolean outlasts = nowMs - retry.sinceMs >= ReceiverHistory.MIN_OUTAGE_MS;
-    wantsProbe |= (overdue || (untested && outlasts)) && probesCount(row);
+    boolean urgent = row.lane.blocksOthers(row) || nowMs - retry.lastStruckMs >= SLOW_PROBE_INTERVAL_MS;
+    wantsProbe |= (overdue || (untested && outlasts)) && urgent && probesCount(row);
     long delayMs = retry.repeats > 0 ? 0 : NANOSECONDS.toMillis(retry.backoff.nextNanos());
     retry.notBeforeMs = nowMs + Math.min(failure.retryAfterMs(), MAX_RETRY_AFTER_MS);
     row.retryMs = Math.max(nowMs + delayMs, retry.notBeforeMs);
@@ -146,7 +151,7 @@ final class RetryPlanner {
     return retry != null
         && retry.ofChange != null
         && alwaysFails(retry)
-        && history.acceptedAfter(retry.failedMs, probesCount(row));
+        && history.acceptedSince(retry.failedMs, probesCount(row));
   }
 
   /** Returns whether the key's previous failure has become a strike. */
@@ -155,11 +160,12 @@ final class RetryPlanner {
     retry.failure = failure;
     boolean throttled = failure.kind() == Outcome.Kind.THROTTLED;
     boolean struck =
-        !throttled && retry.repeats == 0 && history.acceptedAfter(retry.failedMs, probesCount(row));
+        !throttled && retry.repeats == 0 && history.acceptedSince(retry.failedMs, probesCount(row));
     retry.repeats = Math.max(0, retry.repeats - 1);
     retry.failedMs = throttled ? Long.MAX_VALUE : nowMs;
     if (struck) {
       retry.ofKey.strikes++;
+      retry.lastStruckMs = nowMs;
       if (retry.struckMs == Long.MAX_VALUE || retry.struckMs < recoveredMs) {
         retry.struckMs = nowMs;
         retry.backoff.reset();
@@ -172,6 +178,7 @@ final class RetryPlanner {
     } else if (struck) {
       retry.ofChange.strikes++;
     }
+    retry.ofChange.attempts += retry.ofChange.strikes > 0 && !throttled ? 1 : 0;
     retry.unexplained += struck || retry.unexplained == 0 ? 1 : 0;
     return struck;
   }
@@ -179,6 +186,15 @@ final class RetryPlanner {
   private boolean isBlamed(Retry retry) {
     return retry.ofChange.isConclusive(limits)
         || (alwaysFails(retry) && retry.ofChange.strikes > 0 && retry.ofChange.faults() == 0);
+  }
+
+  /** A key that changes more often than all others together cannot wait for one strike each. */
+  private boolean floodsPartition(Row row, long nowMs) {
+    return row.lane.isFull()
+        && row.retry.isRejected()
+        && row.waiting.size() > row.lane.size() / 2
+        && alwaysFails(row.retry)
+        && history.acceptedSince(nowMs - RECENT_MS, false);
   }
 
   private boolean alwaysFails(Retry retry) {
@@ -200,15 +216,19 @@ final class RetryPlanner {
 
   /**
    * A probe is weak evidence, because a receiver that cannot write may still acknowledge a repeated
-   * request. It is also a duplicate, so a notifying sink sends it only to unblock other changes.
+   * request. It is also a duplicate, so a notifying sink sends it only to unblock other changes, or to confirm the evidence of other changes.
    */
   private boolean probesCount(Row row) {
     boolean rejected = row.retry.isRejected();
     if (row.lane.isLoading(row)) {
       return rejected || history.streak() <= MAX_BLOCKING_STREAK;
     }
+    if (!row.lane.blocksOthers(row)) {
+      Evidence evidence = row.retry.ofChange;
+      return rejected && history.streak() == 0 && evidence != null && evidence.isClean();
+    }
     int maxStreak = row.lane.isFull() ? MAX_BLOCKING_STREAK : limits.maxStreak();
-    return rejected && row.lane.blocksOthers(row) && history.streak() <= maxStreak;
+    return rejected && history.streak() <= maxStreak;
   }
 
   private Backoff backoff(Duration first) {

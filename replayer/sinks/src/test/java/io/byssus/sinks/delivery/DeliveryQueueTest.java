@@ -225,7 +225,6 @@ class DeliveryQueueTest {
   private void runWithGoodChanges(int first, int last, String failing) {
     for (int minute = first; minute <= last; minute++) {
       add("good");
-      run(minute * MINUTE - 1, failing);
       run(minute * MINUTE, failing);
     }
   }

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 
 /**
  * One run of a sender whose receiver has faults, or refuses a few changes. {@link TimedSender}
@@ -115,7 +116,13 @@ final class ReceiverModel {
       valid(nextKey++);
     }
     await(2 * MINUTE, this::arrived, "invalid changes block other keys");
-    assertTrue(settings.store() || sender.probes == 0, "a needless probe");
+    if (receiver.refusal.equals(ModelReceiver.REJECTION)) {
+      await(3 * MINUTE, sender::isDone, "a rejected change is retried forever");
+    } else {
+      sender.run(3 * MINUTE);
+    }
+    int allowed = receiver.refusal.equals(ModelReceiver.REJECTION) ? 3 : 0;
+    assertTrue(settings.store() || sender.probes <= allowed, "needless probes");
   }
 
   /** Only the key's next change waits, and nothing else is sent. */
@@ -131,19 +138,20 @@ final class ReceiverModel {
 
   /** The changes of one key come first, and exceed the partition's limit. */
   private void invalidKey() {
-    for (int i = 0; i < 4 * MAX_PENDING; i++) {
+    for (int i = 0; i < MAX_PENDING + 10; i++) {
       receiver.invalid.add(sender.change(0));
     }
     sender.run(any(1, 100_000));
     valid(2);
     await(5_000, this::arrived, "an invalid key blocks its partition");
-    // With this much traffic, the key's dead letters must keep up with it.
-    for (int i = 0; i < 300; i++) {
-      receiver.invalid.add(sender.change(0));
+    // The key changes as often as all others together, and then three times as often.
+    for (int i = 0; i < 200; i++) {
+      IntStream.range(0, i < 100 ? 1 : 3).forEach(unused -> receiver.invalid.add(sender.change(0)));
       valid(nextKey++);
-      sender.run(150);
+      sender.run(800);
     }
-    assertTrue(sender.queue.status().pending() < MAX_PENDING, "an invalid key falls behind");
+    await(5_000, this::arrived, "an invalid key blocks its partition");
+    assertTrue(sender.queue.status().pending() < 2 * MAX_PENDING, "an invalid key falls behind");
   }
 
   private void valid(int key) {

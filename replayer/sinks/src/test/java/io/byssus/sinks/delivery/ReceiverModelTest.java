@@ -1,5 +1,6 @@
 package io.byssus.sinks.delivery;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.byssus.testkit.RandomRuns;
@@ -28,6 +29,7 @@ class ReceiverModelTest {
         new ReceiverModel(seed, rule).run();
       } catch (AssertionError expected) {
         System.out.println("Without " + rule + ", seed " + seed + ": " + expected.getMessage());
+        assertTrue(expected.getMessage().startsWith(rule.violation), expected.getMessage());
         return;
       }
     }

@@ -88,18 +88,17 @@ class StoringQueueTest {
 
   @Test
   void aLoadWhoseRowsAreAllRejectedNeverEnds() {
-    load(List.of(change(1), change(2)));
+    load(List.of(change("a", 0), change("b", 1)));
     runUntil(90 * MINUTE, ModelReceiver.REJECTION);
     assertEquals(2, queue.status().failingKeys());
   }
 
   private void load(List<Change> rows) {
-    long end = rows.get(rows.size() - 1).offset() + 1;
-    queue.open(0, Cursor.storing(1, end));
+    queue.open(0, Cursor.storing(1, rows.size()));
     queue.committed(queue.commits(false));
     // The first pass finds each row's last change, and the second one outputs it.
     for (int pass = 0; pass < 2; pass++) {
-      queue.read(0, new ReadPosition(1, 0), rows, end);
+      queue.read(0, new ReadPosition(1, 0), rows, rows.size());
     }
   }
 
@@ -132,7 +131,11 @@ class StoringQueueTest {
   }
 
   private static Change change(int offset) {
-    ByteString text = ByteString.copyFromUtf8("" + offset);
+    return change("" + offset, offset);
+  }
+
+  private static Change change(String key, int offset) {
+    ByteString text = ByteString.copyFromUtf8(key);
     return new Change(text, Change.Type.CREATED, false, text, offset, 0);
   }
 
