@@ -58,7 +58,8 @@ public final class DeliveryQueue {
    * @param failingKeys the keys whose last request failed
    * @param oldest the key that has been failing for the longest time
    */
-  public record Status(long pending, long failingKeys, Optional<Failure> oldest, ReceiverState receiver) {}
+  public record Status(
+      long pending, long failingKeys, Optional<Failure> oldest, ReceiverState receiver) {}
 
   /** A key whose request is being retried, and the reason of its last failure. */
   public record Failure(ByteString key, String reason) {}

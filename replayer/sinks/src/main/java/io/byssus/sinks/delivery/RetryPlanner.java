@@ -134,7 +134,8 @@ final class RetryPlanner {
     }
     boolean untested = retry.ofKey.strikes == 0 || history.isDown();
     boolean outlasts = nowMs - retry.sinceMs >= ReceiverHistory.MIN_OUTAGE_MS;
-    boolean urgent = row.lane.blocksOthers(row) || nowMs - retry.lastStruckMs >= SLOW_PROBE_INTERVAL_MS;
+    boolean urgent =
+        row.lane.blocksOthers(row) || nowMs - retry.lastStruckMs >= SLOW_PROBE_INTERVAL_MS;
     wantsProbe |= (overdue || (untested && outlasts)) && urgent && probesCount(row);
     long delayMs = retry.repeats > 0 ? 0 : NANOSECONDS.toMillis(retry.backoff.nextNanos());
     retry.notBeforeMs = nowMs + Math.min(failure.retryAfterMs(), MAX_RETRY_AFTER_MS);
@@ -216,7 +217,8 @@ final class RetryPlanner {
 
   /**
    * A probe is weak evidence, because a receiver that cannot write may still acknowledge a repeated
-   * request. It is also a duplicate, so a notifying sink sends it only to unblock other changes, or to confirm the evidence of other changes.
+   * request. It is also a duplicate, so a notifying sink sends it only to unblock other changes, or
+   * to confirm the evidence of other changes.
    */
   private boolean probesCount(Row row) {
     boolean rejected = row.retry.isRejected();

@@ -47,7 +47,12 @@ final class Receiver {
     this(spec, ReceiverAddress.of(URI.create(spec.url())), files, clock, executor);
   }
 
-  Receiver(WebhookSpec spec, ReceiverAddress address, UnaryOperator<String> files, Clock clock, Executor executor) {
+  Receiver(
+      WebhookSpec spec,
+      ReceiverAddress address,
+      UnaryOperator<String> files,
+      Clock clock,
+      Executor executor) {
     this.url = URI.create(spec.url());
     this.address = address;
     this.name = "the receiver at " + spec.address();

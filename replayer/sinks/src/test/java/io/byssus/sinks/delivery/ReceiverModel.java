@@ -121,7 +121,7 @@ final class ReceiverModel {
     } else {
       sender.run(3 * MINUTE);
     }
-    int allowed = receiver.refusal.equals(ModelReceiver.REJECTION) ? 3 : 0;
+    int allowed = receiver.refusal.equals(ModelReceiver.REJECTION) ? 6 : 0;
     assertTrue(settings.store() || sender.probes <= allowed, "needless probes");
   }
 

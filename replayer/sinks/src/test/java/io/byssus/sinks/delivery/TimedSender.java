@@ -184,6 +184,8 @@ final class TimedSender {
     boolean ignored =
         (off == ReceiverRule.PAUSE && kind == Kind.THROTTLED)
             || (off == ReceiverRule.GONE && kind == Kind.GONE);
-    return ignored ? new Outcome.Failed(failure.reason(), failure.retryAfterMs(), Kind.ERROR) : failure;
+    return ignored
+        ? new Outcome.Failed(failure.reason(), failure.retryAfterMs(), Kind.ERROR)
+        : failure;
   }
 }

@@ -91,16 +91,34 @@ class ReceiverTest {
     response = "a secret";
     Map<Integer, Kind> kinds =
         Map.of(
-            400, Kind.REJECTED, 413, Kind.REJECTED, 422, Kind.REJECTED, 401, Kind.ERROR, 503, Kind.ERROR,
-            410, Kind.GONE, 429, Kind.THROTTLED, 502, Kind.OVERLOADED, 504, Kind.OVERLOADED);
+            400,
+            Kind.REJECTED,
+            413,
+            Kind.REJECTED,
+            422,
+            Kind.REJECTED,
+            401,
+            Kind.ERROR,
+            503,
+            Kind.ERROR,
+            410,
+            Kind.GONE,
+            429,
+            Kind.THROTTLED,
+            502,
+            Kind.OVERLOADED,
+            504,
+            Kind.OVERLOADED);
     kinds.forEach(
         (code, kind) -> {
           status = code;
-          assertEquals(new Outcome.Failed(name + " returned status " + code, 0, kind), send(receiver));
+          assertEquals(
+              new Outcome.Failed(name + " returned status " + code, 0, kind), send(receiver));
         });
     status = 429;
     headers = Map.of("Retry-After", "7");
-    assertEquals(new Outcome.Failed(name + " returned status 429", 7_000, Kind.THROTTLED), send(receiver));
+    assertEquals(
+        new Outcome.Failed(name + " returned status 429", 7_000, Kind.THROTTLED), send(receiver));
     status = 503;
     ZonedDateTime later = ZonedDateTime.now(ZoneOffset.UTC).plusHours(1);
     headers = Map.of("Retry-After", DateTimeFormatter.RFC_1123_DATE_TIME.format(later));
