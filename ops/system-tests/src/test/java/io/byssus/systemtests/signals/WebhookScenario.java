@@ -25,8 +25,10 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
@@ -76,6 +78,11 @@ final class WebhookScenario {
   private final List<Request> calls = new CopyOnWriteArrayList<>();
   private final AtomicBoolean rejects = new AtomicBoolean();
 
+  /** While this is set, the first attempt of each request gets status 400. */
+  private final AtomicBoolean hasOutage = new AtomicBoolean();
+
+  private final Set<String> refused = ConcurrentHashMap.newKeySet();
+
   private record Request(String id, boolean signed, Map<String, Object> payload) {
     String summary() {
       Object user = ((Map<?, ?>) payload.get("key")).values().iterator().next();
@@ -123,7 +130,9 @@ final class WebhookScenario {
     client.signals().forget(List.of("ada"));
     await("the exit", () -> notifications.size() == 5 && records("scores") == MEMBERS + 1);
 
+    hasOutage.set(true);
     enter("cy", 3);
+    hasOutage.set(false);
     check();
 
     client.definitions().delete("Sink", "scores");
@@ -286,12 +295,16 @@ final class WebhookScenario {
     try (exchange) {
       byte[] body = exchange.getRequestBody().readAllBytes();
       var headers = HttpHeaders.of(exchange.getRequestHeaders(), (name, value) -> true);
+      String id = headers.firstValue("webhook-id").orElseThrow();
+      if (hasOutage.get() && refused.add(id)) {
+        exchange.sendResponseHeaders(400, -1);
+        return;
+      }
       boolean notifies = exchange.getRequestURI().getPath().equals("/nudge");
       int status = notifies && rejects.getAndSet(false) ? 422 : 200;
       if (status == 422) {
         exchange.getResponseHeaders().add("Byssus-Dead-Letter", "true");
       }
-      String id = headers.firstValue("webhook-id").orElseThrow();
       (notifies ? notifications : calls)
           .add(new Request(id, isSigned(body, headers), JsonValues.readObject(body)));
       byte[] response = "{\"score\":1}".getBytes(UTF_8);
