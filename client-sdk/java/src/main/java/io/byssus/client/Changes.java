@@ -89,8 +89,8 @@ public final class Changes {
   }
 
   /**
-   * Has all tables read anew from the database, beside the changes that go on: after a part of its
-   * log was purged. Returns when it is asked for.
+   * Requests a snapshot of all tables. Changes continue to arrive, and are skipped only if the
+   * database's log is unreadable. Returns once the request is stored.
    *
    * @throws RefusedException with code {@code DEFINITION_NOT_FOUND} where there is no such source
    */

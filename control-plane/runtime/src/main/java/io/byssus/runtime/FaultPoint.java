@@ -19,8 +19,8 @@ public enum FaultPoint {
   IGNORE_WRITER_WINDOWS,
   /** A change source commits each change with the position of the previous one. */
   LATE_POSITIONS,
-  /** A namespace sink keeps the rows that a snapshot did not find. */
-  SKIP_SWEEPS,
+  /** A namespace sink keeps deleted rows, and those that a snapshot did not find. */
+  SKIP_DELETES,
   /** A change source adds 1 to every SMALLINT of MariaDB or MySQL. */
   SMALLINT_ERROR,
 

@@ -1,7 +1,7 @@
 package io.byssus.fakes;
 
 import static io.byssus.runtime.FaultPoint.SKIP_BARRIERS;
-import static io.byssus.runtime.FaultPoint.SKIP_SWEEPS;
+import static io.byssus.runtime.FaultPoint.SKIP_DELETES;
 import static io.byssus.runtime.FaultPoint.SKIP_WRITE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -20,7 +20,7 @@ class PlantedFaultTest {
     try (var unused = PlantedFault.inThisJvm(SKIP_BARRIERS)) {
       assertEquals("true", System.getProperty("byssus.test.skip-barriers"));
       assertTrue(isPlantedInAnotherThread());
-      assertFalse(SKIP_SWEEPS.isPlanted());
+      assertFalse(SKIP_DELETES.isPlanted());
     }
     assertFalse(SKIP_BARRIERS.isPlanted());
   }

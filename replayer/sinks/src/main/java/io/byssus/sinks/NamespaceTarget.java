@@ -8,6 +8,7 @@ import io.byssus.client.admin.NamespaceSettings;
 import io.byssus.clustermap.Threads;
 import io.byssus.runtime.FaultPoint;
 import io.byssus.tables.TableName;
+import io.byssus.tables.TableRecord;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -47,12 +48,18 @@ public final class NamespaceTarget implements SinkTarget {
 
   @Override
   public CompletableFuture<List<RefusedRow>> write(TablePartition from, RowChanges changes) {
-    return mirror(from).thenCompose(mirror -> mirror.write(changes.latest()));
+    List<RowChange> rows =
+        FaultPoint.SKIP_DELETES.isPlanted()
+            ? changes.latest().stream()
+                .filter(row -> !(row.state() instanceof TableRecord.Deleted))
+                .toList()
+            : changes.latest();
+    return mirror(from).thenCompose(mirror -> mirror.write(rows));
   }
 
   @Override
   public CompletableFuture<Void> sweep(TablePartition from, Sweep sweep) {
-    return FaultPoint.SKIP_SWEEPS.isPlanted()
+    return FaultPoint.SKIP_DELETES.isPlanted()
         ? mirror(from).thenAccept(mirror -> {})
         : mirror(from).thenAcceptAsync(mirror -> mirror.sweep(from, sweep), waiting);
   }

@@ -17,7 +17,7 @@ import java.util.Optional;
  * record's value is this as JSON: {@code
  * {"database":"shop","table":"orders","partition_keys":["17"]}}.
  *
- * @param table of which; empty: of all, from the first row on, also where the binlog was purged
+ * @param table of which; empty: of all
  * @param partitionKeys only rows with these {@link RowKey#partitionKey partition keys}; empty: all
  * @param watermark where it is not empty no row is read, and the table's topic gets a {@link
  *     TableRecord.Watermark} with this text

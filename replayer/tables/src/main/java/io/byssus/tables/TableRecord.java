@@ -78,8 +78,9 @@ public sealed interface TableRecord {
   /**
    * Somebody asked for it, by a {@link SnapshotRequest}: all changes that the database had
    * committed then stand before it, in this partition of the topic. Says nothing of any row.
+   * Capture also writes one at a gap in the changes.
    *
-   * @param text as it was asked for
+   * @param text as it was asked for, or the summary of a gap's {@code SkippedChanges}
    */
   record Watermark(String text) implements TableRecord {}
 }

@@ -27,13 +27,18 @@ public record SkippedChanges(long fromMs, long toMs, String reason) {
     return nowMs < toMs + LIFETIME.toMillis();
   }
 
-  /** The text for a part's warnings. The period is widened to whole seconds. */
+  /** The text for a part's warnings. */
   public String warning() {
+    return summary() + ": " + reason + ". This warning ends a week after that period";
+  }
+
+  /** The start of the warning, without the reason. The period is widened to whole seconds. */
+  public String summary() {
     Instant to = Instant.ofEpochSecond((toMs + 999) / 1_000);
     String period =
         fromMs == 0
             ? "before " + to
             : "between " + Instant.ofEpochSecond(fromMs / 1_000) + " and " + to;
-    return PREFIX + period + ": " + reason + ". This warning ends a week after that period";
+    return PREFIX + period;
   }
 }

@@ -30,7 +30,7 @@ final class CaptureCheckFindsPlantedFaultsTest {
                 .withNodes(1, 1, 1)
                 .withReplayers(2)
                 .withProperty(NodeRole.REPLAYER, "byssus.test.late-positions", "true")
-                .withProperty(NodeRole.REPLAYER, "byssus.test.skip-sweeps", "true"),
+                .withProperty(NodeRole.REPLAYER, "byssus.test.skip-deletes", "true"),
         cluster -> {
           List<Map<Victim, Integer>> kills =
               List.of(Map.of(), Map.of(Victim.CAPTURE, 1), Map.of(Victim.CAPTURE, 1));

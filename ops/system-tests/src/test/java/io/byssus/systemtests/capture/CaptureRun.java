@@ -21,14 +21,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 
@@ -73,8 +71,6 @@ final class CaptureRun {
   private final Duration arrival;
   private final Violations violations = new Violations();
   private final AtomicBoolean enough = new AtomicBoolean();
-  private final AtomicInteger requests = new AtomicInteger();
-  private List<Long> capturedBeforeRequests;
 
   /**
    * How large a run is.
@@ -147,13 +143,7 @@ final class CaptureRun {
       Future<Void> altered = threads.submit(() -> alter(shop));
       kill(FOLLOWING, shop, client, writers);
       altered.get();
-      // A snapshot that came first would stand for what is captured twice or never.
-      Map<String, String> sofar = shop.rows(Row.WRITERS);
-      await("the capture goes on", () -> mirror.hasReached(sofar));
-      capturedBeforeRequests =
-          new TreeMap<>(sofar)
-              .values().stream().map(row -> Journal.transaction(MirrorReader.number(row))).toList();
-      requests.addAndGet(askForSnapshot(client, "shop"));
+      askForSnapshot(client, "shop");
       kill(ANEW, shop, client, writers);
       while (changes(writers) < size.changes && journals.stream().noneMatch(Future::isDone)) {
         TimeUnit.MILLISECONDS.sleep(100);
@@ -196,8 +186,7 @@ final class CaptureRun {
             choice -> {
               Strike.Outage outage = suspendCapture(cluster, client, "shop");
               if (phase == ANEW) {
-                // A reader that goes on never sees what was deleted in the meantime.
-                requests.addAndGet(askForSnapshot(client, "shop"));
+                askForSnapshot(client, "shop");
               }
               return outage;
             });
@@ -205,17 +194,13 @@ final class CaptureRun {
         .run(cluster, () -> changes(writers) + " changes");
   }
 
-  /** Returns the number of attempts, any of which may have been stored. */
-  static int askForSnapshot(ByssusClient client, String source) {
-    var attempts = new AtomicInteger();
+  static void askForSnapshot(ByssusClient client, String source) {
     await(
         "a snapshot is asked for",
         () -> {
-          attempts.incrementAndGet();
           client.changes(source).takeSnapshot();
           return true;
         });
-    return attempts.get();
   }
 
   /** Whoever captures stands still until another replayer does it, and then goes on. */
@@ -276,8 +261,7 @@ final class CaptureRun {
       }
       rows += expected.size();
     }
-    var asked = new TopicCheck.Requests(requests.get(), capturedBeforeRequests);
-    long records = new TopicCheck(reader, journals, asked, violations).run();
+    long records = new TopicCheck(reader, journals, violations).run();
     int kills = size.kills.stream().flatMap(k -> k.values().stream()).mapToInt(i -> i).sum();
     return new Report(
         kills, journals.stream().mapToLong(Journal::total).sum(), records, rows, reads, violations);

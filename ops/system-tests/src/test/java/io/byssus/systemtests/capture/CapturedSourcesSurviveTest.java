@@ -76,11 +76,11 @@ final class CapturedSourcesSurviveTest {
 
   @Test
   @Tag("faults")
-  void aSinkThatSkipsSweepsIsFoundInEverySource() throws Exception {
+  void aSinkThatSkipsDeletesIsFoundInEverySource() throws Exception {
     List<Map<Victim, Integer>> kills = List.of(Map.of(), Map.of(), Map.of(CAPTURE, 1));
     SourcesRun.Report report =
         run(
-            config -> config.withProperty(NodeRole.REPLAYER, "byssus.test.skip-sweeps", "true"),
+            config -> config.withProperty(NodeRole.REPLAYER, "byssus.test.skip-deletes", "true"),
             new CaptureRun.Size(10_000, 200, 3_000, kills),
             Seed.of(NAME),
             Duration.ofSeconds(20));

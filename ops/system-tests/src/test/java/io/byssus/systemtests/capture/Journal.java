@@ -4,8 +4,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
-import java.util.TreeSet;
 
 /**
  * What one writer has committed. Every row that it writes gets a number in its column {@code n},
@@ -27,7 +25,6 @@ final class Journal {
   record Change(long transaction, long before, long after) {}
 
   private final Map<Row, List<Change>> changes = new HashMap<>();
-  private final NavigableSet<Long> transactions = new TreeSet<>();
   private long total;
 
   /** The number that a change of a transaction writes. */
@@ -51,7 +48,6 @@ final class Journal {
    * @param after the number of each row that it changed; 0: deleted
    */
   void committed(long transaction, Map<Row, Long> after) {
-    transactions.add(transaction);
     after.forEach(
         (row, number) -> {
           var change = new Change(transaction, number(row), number);
@@ -74,12 +70,6 @@ final class Journal {
   /** All rows that ever were. */
   Iterable<Row> rows() {
     return changes.keySet();
-  }
-
-  /** The first transaction after another. */
-  long next(long transaction) {
-    Long next = transactions.higher(transaction);
-    return next == null ? Long.MAX_VALUE : next;
   }
 
   /** How many rows were changed, all in all. */

@@ -44,13 +44,6 @@ final class MirrorReader {
     return records;
   }
 
-  /** Whether the writers' rows are as new as these, or newer. */
-  boolean hasReached(Map<String, String> writers) {
-    Map<String, String> now = records(Row.WRITERS);
-    return writers.entrySet().stream()
-        .allMatch(row -> number(now.getOrDefault(row.getKey(), "")) >= number(row.getValue()));
-  }
-
   /**
    * Reads the writers' rows, which are never deleted and only grow, until it is enough.
    *

@@ -19,8 +19,8 @@ import org.awaitility.core.ConditionTimeoutException;
 
 /**
  * Compares the mirror and the topic of one source with its acknowledged writes. In the topic no row
- * goes back and no write appears twice. Every write of the steady flow appears, because no snapshot
- * replaces it.
+ * goes back and no write appears twice. Every write after the first snapshot appears, also during a
+ * requested one.
  */
 final class SourceCheck {
   private final StoreWriter writer;
@@ -29,7 +29,6 @@ final class SourceCheck {
   private final String name;
   private final Violations violations = new Violations();
   private int steadyFrom;
-  private int steadyTo;
   private int snapshots;
 
   SourceCheck(StoreWriter writer, ByssusClient client, Supplier<TopicReader> topic) {
@@ -46,21 +45,8 @@ final class SourceCheck {
     steadyFrom = writer.sent();
   }
 
-  /** Waits until the topic has the writes so far, since a new snapshot may skip later ones. */
+  /** Must precede the request for the second snapshot. */
   void endSteadyFlow() {
-    steadyTo = writer.written();
-    // Changes of different rows are not ordered, so one newer row would not prove it.
-    Map<Integer, Long> rows = writer.rows();
-    await(
-        name + " is followed",
-        () -> {
-          Map<Integer, Long> mirror = mirror();
-          Map<Integer, Long> now = writer.rows();
-          return mirror.values().stream().anyMatch(n -> n > steadyTo)
-              && rows.keySet().stream()
-                  .filter(id -> rows.get(id).equals(now.get(id)))
-                  .allMatch(id -> rows.get(id).equals(mirror.get(id)));
-        });
     snapshots = topic.get().snapshots(Store.TABLE);
   }
 
@@ -136,7 +122,7 @@ final class SourceCheck {
               }
               newest.put(id, Math.max(n, before));
             });
-    for (Write write : writes.subList(Math.min(steadyFrom, steadyTo), steadyTo)) {
+    for (Write write : writes.subList(Math.min(steadyFrom, writes.size()), writes.size())) {
       if (write.to() != 0 && !seen.contains(write.n())) {
         violations.found(Violation.LOST, write.toString());
       }

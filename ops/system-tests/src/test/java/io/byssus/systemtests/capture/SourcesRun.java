@@ -151,7 +151,6 @@ final class SourcesRun {
               Strike.Outage outage = CaptureRun.suspendCapture(cluster, client, source);
               dynamoDb.split();
               if (phase == SECOND_SNAPSHOT) {
-                // Only the sweep after the snapshot removes the rows that are deleted meanwhile.
                 writers.forEach(writer -> askForSnapshot(client, name(writer)));
               }
               return outage;

@@ -64,7 +64,7 @@ final class NamespaceDifferentialTest {
     NOTHING(false),
     TABLE_SNAPSHOT(false),
     REPAIR(false),
-    FULL_SNAPSHOT(true),
+    FULL_SNAPSHOT(false),
     TRIMMED(true),
     RETENTION_OFF(true),
     RECREATED(true);

@@ -6,6 +6,7 @@ import com.github.shyiko.mysql.binlog.event.EventType;
 import com.github.shyiko.mysql.binlog.event.deserialization.EventDeserializer;
 import com.github.shyiko.mysql.binlog.network.SSLMode;
 import com.github.shyiko.mysql.binlog.network.SSLSocketFactory;
+import io.byssus.changes.database.UnreadableLogException;
 import io.byssus.runtime.certs.TrustedCertificates;
 import io.debezium.config.Configuration;
 import java.io.IOException;
@@ -100,7 +101,8 @@ final class BinlogClient extends BinaryLogClient {
     } catch (IOException | RuntimeException e) {
       // The library would log it and continue with the next event.
       failed = true;
-      getLifecycleListeners().forEach(listener -> listener.onEventDeserializationFailure(this, e));
+      var failure = new UnreadableLogException("a binlog event could not be decoded", e);
+      getLifecycleListeners().forEach(one -> one.onEventDeserializationFailure(this, failure));
     } finally {
       receiver = null;
     }

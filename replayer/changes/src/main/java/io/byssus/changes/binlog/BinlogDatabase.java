@@ -127,6 +127,11 @@ public final class BinlogDatabase implements Database {
   }
 
   @Override
+  public Collection<TableName> unloggedTables() {
+    return check().tables().values();
+  }
+
+  @Override
   public List<TableName> dropped(Collection<TableName> tables) {
     try (Connection connection = connect();
         Statement statement = connection.createStatement()) {

@@ -6,6 +6,7 @@ import com.github.shyiko.mysql.binlog.event.EventHeaderV4;
 import com.github.shyiko.mysql.binlog.event.EventType;
 import com.github.shyiko.mysql.binlog.event.MariadbGtidEventData;
 import com.github.shyiko.mysql.binlog.event.deserialization.EventDeserializer;
+import io.byssus.changes.database.UnreadableLogException;
 import io.debezium.DebeziumException;
 import io.debezium.connector.mariadb.MariaDbOffsetContext;
 import io.debezium.connector.mariadb.MariaDbPartition;
@@ -123,9 +124,10 @@ final class BinlogReader extends MariaDbStreamingChangeEventSource {
     EventType type = header.getEventType();
     if (type == EventType.UNKNOWN && header.getDataLength() > ENCRYPTION_BYTES) {
       stop(
-          new DebeziumException(
+          new UnreadableLogException(
               "the binlog after %s has an event of an unknown type, so capture does not support this version of the database server"
-                  .formatted(out.where())));
+                  .formatted(out.where()),
+              null));
       return;
     }
     try {
@@ -160,13 +162,13 @@ final class BinlogReader extends MariaDbStreamingChangeEventSource {
               e));
     } catch (RuntimeException e) {
       stop(
-          new DebeziumException(
+          new UnreadableLogException(
               "the binlog event at " + out.where() + " could not be processed", e));
     }
   }
 
   /** Fails the task. No later event may move the offset. */
-  private void stop(DebeziumException failure) {
+  private void stop(RuntimeException failure) {
     stopped = true;
     parts.errorHandler().setProducerThrowable(failure);
   }

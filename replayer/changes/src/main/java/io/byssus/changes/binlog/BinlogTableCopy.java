@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.kafka.connect.data.Field;
 
 /**
  * A copy of a MariaDB or MySQL table. Each query commits by itself, so no lock outlasts it.
@@ -249,6 +250,11 @@ final class BinlogTableCopy extends ChunkedCopy {
   @Override
   public boolean hasKey() {
     return schema.keySchema() != null;
+  }
+
+  @Override
+  public Optional<List<String>> keyColumns() {
+    return Optional.of(schema.keySchema().fields().stream().map(Field::name).toList());
   }
 
   @Override

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.connect.source.SourceRecord;
@@ -85,6 +86,14 @@ public interface ChangeStream {
 
   /** Whether the table and its definition are known at the position that the stream has read. */
   boolean isKnown(TableName table);
+
+  /**
+   * A time before which all changes have been returned, in milliseconds since 1970 UTC. It is empty
+   * if the time of the latest change is such a time.
+   */
+  default OptionalLong capturedUntil() {
+    return OptionalLong.empty();
+  }
 
   /** Queries the end of the database's log; empty if the origin has no single log. */
   default Optional<LogEnd> end() throws DatabaseException {

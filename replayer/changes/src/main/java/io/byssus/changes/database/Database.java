@@ -25,6 +25,11 @@ public interface Database {
   /** Returns why a table cannot be captured with its current definition. */
   Optional<String> check(TableName table);
 
+  /** Queries the captured tables, if some can be created without a {@link TableNotice}. */
+  default Collection<TableName> unloggedTables() {
+    return List.of();
+  }
+
   /** Returns those of the given tables that do not exist. An unreadable table exists. */
   List<TableName> dropped(Collection<TableName> tables);
 

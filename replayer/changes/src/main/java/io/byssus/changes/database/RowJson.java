@@ -2,9 +2,12 @@ package io.byssus.changes.database;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Writes the JSON objects of keys, rows and changes. */
 public final class RowJson {
@@ -20,6 +23,20 @@ public final class RowJson {
   }
 
   private RowJson() {}
+
+  /** Returns the names of an object's fields, in order. */
+  public static List<String> names(byte[] object) throws IOException {
+    List<String> names = new ArrayList<>();
+    try (JsonParser json = JSON.createParser(object)) {
+      json.nextToken();
+      for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+        names.add(name);
+        json.nextToken();
+        json.skipChildren();
+      }
+    }
+    return names;
+  }
 
   /** Returns an object in UTF-8. */
   public static byte[] object(Fields fields) {

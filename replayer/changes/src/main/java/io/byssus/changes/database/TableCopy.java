@@ -1,5 +1,9 @@
 package io.byssus.changes.database;
 
+import io.byssus.tables.RowKey;
+import java.util.List;
+import java.util.Optional;
+
 /**
  * The rows of a table, read in chunks while its {@link ChangeStream} continues. Every chunk
  * contains all changes that the stream had returned when the copy was opened, and no change after
@@ -10,8 +14,18 @@ public interface TableCopy extends AutoCloseable {
   /** The position of the current chunk. Before the first chunk, the position of the opening. */
   LogPosition position();
 
+  /** The position for a row that the complete copy lacks. */
+  default LogPosition position(RowKey missing) {
+    return position();
+  }
+
   /** Whether the table has a key. Rows of a table without one are not read. */
   boolean hasKey();
+
+  /** The fields of a row's key in JSON; empty if they are the same for all tables. */
+  default Optional<List<String>> keyColumns() {
+    return Optional.empty();
+  }
 
   /**
    * Describes the key and the captured columns, as far as they determine the JSON of a row. DDL

@@ -1,9 +1,11 @@
 package io.byssus.changes.database;
 
+import io.byssus.clustermap.health.SkippedChanges;
 import io.byssus.tables.StaleColumns;
 import io.byssus.tables.TableName;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.connect.source.SourceRecord;
 
 /**
@@ -31,6 +33,7 @@ public final class TableNotice extends SourceRecord {
   private final String reason;
   private final LogPosition position;
   private StaleColumns stale = StaleColumns.ALL;
+  private SkippedChanges skipped;
 
   /**
    * Creates a notice.
@@ -74,6 +77,18 @@ public final class TableNotice extends SourceRecord {
   /** What a {@code REDEFINED} notice makes stale. */
   public StaleColumns stale() {
     return stale;
+  }
+
+  /** Adds the period whose changes the stream could not read, and returns the notice. */
+  public TableNotice skipping(long fromMillis, long toMillis) {
+    skipped =
+        new SkippedChanges(fromMillis, toMillis, table + " was read again, because " + reason);
+    return this;
+  }
+
+  /** See {@link #skipping}. */
+  public Optional<SkippedChanges> skipped() {
+    return Optional.ofNullable(skipped);
   }
 
   /** What happened. */

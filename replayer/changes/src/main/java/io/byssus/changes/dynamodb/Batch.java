@@ -45,6 +45,15 @@ final class Batch {
         offset -> new TableNotice(partition, offset, kind, table, reason, StreamPosition.NONE));
   }
 
+  /** Adds a notice for a period whose changes were not read. Times are in seconds. */
+  void gap(TableNotice.Kind kind, TableName table, String reason, long from, long to) {
+    storeOffset();
+    records.add(
+        offset ->
+            new TableNotice(partition, offset, kind, table, reason, StreamPosition.NONE)
+                .skipping(from * 1000, (to + 1) * 1000));
+  }
+
   /** Stores the offset even if the poll has no change. */
   void storeOffset() {
     needsHeartbeat = true;

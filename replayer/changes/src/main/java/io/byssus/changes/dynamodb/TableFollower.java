@@ -54,6 +54,8 @@ final class TableFollower {
 
   private static final String TRIMMED = "its stream may have trimmed records that were not read";
 
+  private static final String LATE = "its stream delivered a change after a newer snapshot";
+
   private final DynamoDbClients clients;
   private final DynamoDbSettings settings;
   private final TableName table;
@@ -219,9 +221,14 @@ final class TableFollower {
       gap = TRIMMED;
     }
     if (gap != null) {
-      progress = StreamProgress.start(info.streamArn(), listing, now + ServerTime.MARGIN_SECONDS);
+      long horizon = now + ServerTime.MARGIN_SECONDS;
+      if (progress == null) {
+        batch.notice(Kind.REDEFINED, table, gap);
+      } else {
+        batch.gap(Kind.REDEFINED, table, gap, progress.reached(), horizon);
+      }
+      progress = StreamProgress.start(info.streamArn(), listing, horizon);
       progress.list(listing, listingBegan);
-      batch.notice(Kind.REDEFINED, table, gap);
       scanDue = true;
       gap = null;
     }
@@ -281,12 +288,15 @@ final class TableFollower {
 
   private void emit(Record record, Cursor cursor, long created, Batch batch) {
     if (created <= progress.horizon()) {
+      // Otherwise this is the backlog from before the first scan, or from a reported gap.
+      if (progress.reached() > progress.horizon()) {
+        batch.gap(Kind.SUSPECT, table, LATE, created, progress.horizon());
+      } else if (!scanDue) {
+        batch.notice(Kind.SUSPECT, table, LATE);
+      }
+      scanDue = true;
       progress.dropped();
       batch.storeOffset();
-      if (!scanDue) {
-        batch.notice(Kind.SUSPECT, table, "its stream delivered a change after a newer snapshot");
-        scanDue = true;
-      }
       return;
     }
     StreamRecord change = record.dynamodb();

@@ -189,6 +189,11 @@ final class TableScan implements TableCopy {
   }
 
   @Override
+  public Optional<List<String>> keyColumns() {
+    return Optional.of(format.keyNames());
+  }
+
+  @Override
   public String schema() {
     return format.keyNames().toString();
   }

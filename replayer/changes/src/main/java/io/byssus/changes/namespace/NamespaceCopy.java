@@ -14,6 +14,7 @@ import io.byssus.clustermap.Backoff;
 import io.byssus.model.Limits;
 import io.byssus.model.Position;
 import io.byssus.model.ShardHash;
+import io.byssus.tables.RowKey;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -189,6 +190,13 @@ final class NamespaceCopy implements TableCopy {
   @Override
   public LogPosition position() {
     return new ShardPosition(0, follower.position(0), false);
+  }
+
+  @Override
+  public LogPosition position(RowKey missing) {
+    String text = RowKey.firstColumn(missing.partitionKey());
+    int shard = shard(namespace, KeyText.parse(text).orElseThrow());
+    return new ShardPosition(shard, follower.position(shard), false);
   }
 
   @Override

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -85,11 +86,12 @@ final class NamespaceStream implements ChangeStream {
         follower =
             new ShardFollower(
                 namespace,
-                IntStream.range(0, namespace.shardCount()).mapToObj(namespace::position).toList());
+                IntStream.range(0, namespace.shardCount()).mapToObj(namespace::position).toList(),
+                clock);
       } else {
         NamespaceOffset offset = NamespaceOffset.of(stored);
         namespace = source.changes(offset.namespaceId());
-        follower = new ShardFollower(namespace, offset.positions());
+        follower = new ShardFollower(namespace, offset.positions(), clock);
       }
     } catch (ByssusClientException e) {
       throw ClusterErrors.failure(source.name(), e);
@@ -204,6 +206,11 @@ final class NamespaceStream implements ChangeStream {
   @Override
   public boolean isAway() {
     return follower.isFailing() || (copy != null && copy.isFailing());
+  }
+
+  @Override
+  public OptionalLong capturedUntil() {
+    return OptionalLong.of(follower.capturedMillis());
   }
 
   @Override

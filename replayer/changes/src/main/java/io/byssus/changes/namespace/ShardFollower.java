@@ -1,10 +1,12 @@
 package io.byssus.changes.namespace;
 
+import com.google.common.collect.Iterables;
 import io.byssus.client.ByssusClientException;
 import io.byssus.client.ChangePage;
 import io.byssus.client.NamespaceChanges;
 import io.byssus.clustermap.Backoff;
 import io.byssus.model.Position;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +25,7 @@ final class ShardFollower implements AutoCloseable {
   /** The next changes of a shard. */
   record Page(int shard, ChangePage changes) {}
 
-  private record Read(Shard shard, CompletableFuture<ChangePage> page) {}
+  private record Read(Shard shard, CompletableFuture<ChangePage> page, long startMillis) {}
 
   private static final Duration LONG_POLL = Duration.ofSeconds(5);
 
@@ -40,6 +42,7 @@ final class ShardFollower implements AutoCloseable {
     Read read;
     boolean failing;
     long retryAt;
+    long capturedMillis;
 
     Shard(int number, Position position) {
       this.number = number;
@@ -52,8 +55,10 @@ final class ShardFollower implements AutoCloseable {
   private final List<Shard> shards = new ArrayList<>();
   private final BlockingQueue<Read> completed = new LinkedBlockingQueue<>();
   private final int pageBytes;
+  private final Clock clock;
 
-  ShardFollower(NamespaceChanges namespace, List<Position> positions) {
+  ShardFollower(NamespaceChanges namespace, List<Position> positions, Clock clock) {
+    this.clock = clock;
     this.namespace = namespace;
     positions.forEach(position -> shards.add(new Shard(shards.size(), position)));
     pageBytes = Math.min(MAX_PAGE_BYTES, MAX_BUFFERED_BYTES / shards.size());
@@ -66,6 +71,11 @@ final class ShardFollower implements AutoCloseable {
 
   List<Position> positions() {
     return shards.stream().map(shard -> shard.position).toList();
+  }
+
+  /** The changes of all shards before this time have been returned; 0 until each has responded. */
+  long capturedMillis() {
+    return shards.stream().mapToLong(shard -> shard.capturedMillis).min().orElseThrow();
   }
 
   /** Whether the last read of any shard has failed. */
@@ -92,7 +102,10 @@ final class ShardFollower implements AutoCloseable {
         Duration wait =
             shard.failing || shard.position.compareTo(shard.wanted) < 0 ? Duration.ZERO : LONG_POLL;
         var read =
-            new Read(shard, namespace.readAsync(shard.number, shard.position, wait, pageBytes));
+            new Read(
+                shard,
+                namespace.readAsync(shard.number, shard.position, wait, pageBytes),
+                clock.millis());
         shard.read = read;
         var unused = read.page.whenComplete((page, failure) -> completed.add(read));
       }
@@ -117,6 +130,11 @@ final class ShardFollower implements AutoCloseable {
         ChangePage page = read.page.join();
         shard.failing = false;
         shard.backoff.reset();
+        if (!page.changes().isEmpty()) {
+          shard.capturedMillis = Iterables.getLast(page.changes()).time().toEpochMilli();
+        } else if (page.caughtUp()) {
+          shard.capturedMillis = read.startMillis;
+        }
         if (page.position().compareTo(shard.position) > 0) {
           shard.position = page.position();
           return Optional.of(new Page(shard.number, page));

@@ -8,6 +8,7 @@ import io.byssus.changes.database.Row;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /** A copy of a PostgreSQL table. Each chunk has a short transaction of its own. */
 final class PostgresCopy extends ChunkedCopy {
@@ -161,6 +162,11 @@ final class PostgresCopy extends ChunkedCopy {
   @Override
   public boolean hasKey() {
     return true;
+  }
+
+  @Override
+  public Optional<List<String>> keyColumns() {
+    return Optional.of(table.keyNames());
   }
 
   @Override

@@ -189,8 +189,7 @@ public final class PostgresSettings {
           .formatted(server, message);
     }
     if (Session.state(e).equals(UNTRANSLATABLE_CHARACTER)) {
-      return "%s cannot convert a value to UTF-8: %s; correct that row, and then run: byssus changes snapshot %s"
-          .formatted(server, message, topics().source());
+      return "%s cannot convert a value to UTF-8: %s; correct that row".formatted(server, message);
     }
     return "a request to " + server + " failed: " + message;
   }

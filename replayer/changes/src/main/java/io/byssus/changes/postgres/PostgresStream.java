@@ -6,6 +6,7 @@ import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.LogEnd;
 import io.byssus.changes.database.StreamMark;
 import io.byssus.changes.database.TableCopy;
+import io.byssus.changes.database.UnreadableLogException;
 import io.byssus.changes.postgres.WalReader.DivergedException;
 import io.byssus.runtime.Await;
 import io.byssus.tables.TableName;
@@ -139,7 +140,9 @@ final class PostgresStream implements ChangeStream {
 
   private ConnectException failure(SQLException e) {
     stop();
-    return new ConnectException(settings.explain(e));
+    return Session.isUnreadableWal(e)
+        ? new UnreadableLogException(settings.explain(e), null)
+        : new ConnectException(settings.explain(e));
   }
 
   /** Without a slot, the next task takes a new snapshot. */

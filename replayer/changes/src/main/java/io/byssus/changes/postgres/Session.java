@@ -179,6 +179,14 @@ final class Session implements AutoCloseable {
     return state(e).startsWith("08") || state(e).startsWith("57P");
   }
 
+  /**
+   * Whether decoding has failed on the WAL's content: a value that cannot be converted or is too
+   * large, damaged data, a missing segment, or a publication that did not exist at that point.
+   */
+  static boolean isUnreadableWal(SQLException e) {
+    return state(e).matches("22...|XX...|54000|58P01|42704");
+  }
+
   static boolean isLockTimeout(SQLException e) {
     return state(e).equals("55P03");
   }

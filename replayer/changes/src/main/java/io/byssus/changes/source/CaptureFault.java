@@ -1,27 +1,25 @@
 package io.byssus.changes.source;
 
+import com.github.shyiko.mysql.binlog.network.ServerException;
 import com.google.common.base.Throwables;
+import io.byssus.changes.database.UnreadableLogException;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.connect.errors.ConnectException;
 
 /** Names what ends a capture, with the next step. */
 final class CaptureFault {
-  private static final Pattern PURGED =
-      Pattern.compile(
-          "no longer available on the server|not in the master's binlog|Could not find first log"
-              + "|purged|error code = 1236|could not find next log",
-          Pattern.CASE_INSENSITIVE);
+  /** The error of MySQL and MariaDB for a binlog that is missing or damaged. */
+  private static final int BINLOG_UNREADABLE = 1236;
 
   /** Messages that only repeat their cause, or state that there is one. */
   private static final Pattern WRAPPER =
       Pattern.compile(
           "An exception occurred in the change event producer|Error while processing event at"
               + "|null\\b|([a-z]+\\.)+\\w+(Exception|Error)\\b");
-
-  private static final String SNAPSHOT = "byssus changes snapshot";
 
   private CaptureFault() {}
 
@@ -31,23 +29,29 @@ final class CaptureFault {
    * @param source the change source's name
    */
   static ConnectException named(RuntimeException fault, String source) {
+    return new ConnectException(
+        text(fault)
+            + (isUnreadable(fault)
+                ? "; capture cannot read the database's log beyond this point. If the error"
+                    + " persists, skip the unread changes with: byssus changes snapshot "
+                    + source
+                : "; capture retries automatically"),
+        fault);
+  }
+
+  /** Whether the database's log is the cause, and not a connection, a query or Kafka. */
+  static boolean isUnreadable(Throwable fault) {
+    boolean unreadable = false;
     for (Throwable cause : Throwables.getCausalChain(fault)) {
-      if (cause.getMessage() != null && PURGED.matcher(cause.getMessage()).find()) {
-        return new ConnectException(
-            "the database no longer has the next part of its binlog, so changes are"
-                + " missing; capture reads all tables again. If this error persists, run:"
-                + " byssus changes snapshot "
-                + source,
-            fault);
+      if (cause instanceof ServerException error) {
+        return error.getErrorCode() == BINLOG_UNREADABLE;
+      } else if (cause instanceof UnreadableLogException) {
+        unreadable = true;
+      } else if (cause instanceof SQLException || cause instanceof KafkaException) {
+        unreadable = false;
       }
     }
-    String text = text(fault);
-    return new ConnectException(
-        text.contains(SNAPSHOT)
-            ? text
-            : "%s; capture retries automatically, and if that keeps failing, run: %s %s"
-                .formatted(text, SNAPSHOT, source),
-        fault);
+    return unreadable;
   }
 
   /** Describes a failure by the messages of its causes, from the context to the root cause. */

@@ -1,6 +1,8 @@
 package io.byssus.changes.source;
 
+import com.google.common.collect.Lists;
 import io.byssus.changes.database.DatabaseCheck;
+import io.byssus.clustermap.health.SkippedChanges;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.tables.TableName;
 import java.time.Clock;
@@ -47,11 +49,13 @@ final class CaptureStatus {
   private final Set<TableName> existing = ConcurrentHashMap.newKeySet();
   private volatile boolean checked;
   private volatile List<String> warnings = List.of();
+  private volatile List<SkippedChanges> skipped = List.of();
   private volatile String progress = STARTING;
   private volatile boolean complete;
   private volatile String stall = "";
   private volatile long lagMillis;
   private volatile long capturedAtMillis;
+  private volatile long madeAtMillis;
 
   private CaptureStatus() {}
 
@@ -82,6 +86,11 @@ final class CaptureStatus {
     checked = true;
   }
 
+  /** Sets the periods whose changes capture could not read, the oldest first. */
+  void skipped(List<SkippedChanges> gaps) {
+    skipped = List.copyOf(gaps);
+  }
+
   /** Records whether a selected table exists. */
   void exists(TableName table, boolean exists) {
     if (exists) {
@@ -89,6 +98,11 @@ final class CaptureStatus {
     } else {
       existing.remove(table);
     }
+  }
+
+  /** The selected tables that exist, as far as the check and the stream have reported them. */
+  Set<TableName> existing() {
+    return Set.copyOf(existing);
   }
 
   /** More changes of rows were captured. */
@@ -100,6 +114,12 @@ final class CaptureStatus {
   void timed(long madeAt, long capturedAt) {
     lagMillis = Math.max(0, capturedAt - madeAt);
     capturedAtMillis = capturedAt;
+    madeAtMillis = madeAt;
+  }
+
+  /** When the latest change of this task was made; 0 if there was none. */
+  long madeAtMillis() {
+    return madeAtMillis;
   }
 
   /** Sets or clears the reason why capture makes no progress. */
@@ -176,7 +196,8 @@ final class CaptureStatus {
   }
 
   List<PartStatus> parts() {
-    boolean recent = Clock.systemUTC().millis() - capturedAtMillis < LAG_VALID_MILLIS;
+    long now = Clock.systemUTC().millis();
+    boolean recent = now - capturedAtMillis < LAG_VALID_MILLIS;
     List<PartStatus> parts = new ArrayList<>();
     String error = stall;
     PartStatus.Builder capture =
@@ -186,8 +207,11 @@ final class CaptureStatus {
             .setError(error)
             .setRecords(records.sum())
             .setLagMs(recent ? lagMillis : 0)
-            .setProgress(progress)
-            .addAllWarnings(warnings);
+            .setProgress(progress);
+    Lists.reverse(skipped).stream()
+        .filter(gap -> gap.isShown(now))
+        .forEach(gap -> capture.addWarnings(gap.warning()));
+    capture.addAllWarnings(warnings);
     if (checked && leftOut.keySet().containsAll(existing)) {
       capture.addWarnings(NO_TABLES);
     }

@@ -24,9 +24,7 @@ import io.debezium.DebeziumException;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -68,6 +66,9 @@ public final class ChangeSourceTask extends SourceTask {
   private ProbeResponder responder;
   private CutPlanner cuts;
   private TableCopies copies;
+  private DueCopies due;
+  private SourceSnapshots snapshots;
+  private MissedChanges missed;
   private TableEvents tables;
   private WithheldTables withheld;
   private Map<String, ?> stream;
@@ -76,11 +77,11 @@ public final class ChangeSourceTask extends SourceTask {
   private CopyProgress progress;
   private boolean owing;
 
-  /** The requests that the first snapshot replaces; committed with its own requests. */
-  private Optional<Position> carriedOut = Optional.empty();
+  /** Whether capture starts once the database is reachable. */
+  private boolean postponed;
 
-  /** The requests with which capture starts once the database is reachable; otherwise null. */
-  private List<Read> postponed;
+  /** Whether the previous stream of this task has failed on the log during a waiting request. */
+  private boolean stuck;
 
   /** Whether the first snapshot has ended with the records given out so far. */
   private volatile boolean ended;
@@ -114,22 +115,27 @@ public final class ChangeSourceTask extends SourceTask {
     out = new TopicRecords(topics, status);
     stream = ChangeStream.partition(config);
     String requestsTopic = topics.requests();
-    long next = RequestReader.marked(stream, context.offsetStorageReader());
-    requests = new RequestReader(clients.consumer(requestsTopic, kafka), requestsTopic, next);
+    requests = new RequestReader(clients.consumer(requestsTopic, kafka), requestsTopic);
     probes = new ProbeReader(clients.consumer(names.probes(), kafka), topics.probes());
     var history = new ColumnHistoryTopic(clients, kafka, names);
     withheld = new WithheldTables(server, stream, context.offsetStorageReader(), topics, history);
-    capture(requests.all());
+    capture(Optional.empty());
   }
 
-  /** Begins to capture: from the last position, or anew where somebody asks for that. */
-  private void capture(List<Read> asked) {
+  /**
+   * Starts a stream at the stored position, unless that is unusable.
+   *
+   * @param unreadable why an earlier stream could not continue from there
+   */
+  private void capture(Optional<String> unreadable) {
     database = server.check();
     Map<String, ?> stored = context.offsetStorageReader().offset(stream);
+    Clock clock = Clock.systemUTC();
+    missed = new MissedChanges(stream, stored, context.offsetStorageReader(), out, status, clock);
     // Restarts of a failed task would back off for up to two minutes.
     status.stalled(database.unreachable());
-    postponed = stored != null && database.unreachable().isPresent() ? asked : null;
-    if (postponed != null) {
+    postponed = stored != null && database.unreachable().isPresent();
+    if (postponed) {
       return;
     }
     List<String> problems =
@@ -139,12 +145,13 @@ public final class ChangeSourceTask extends SourceTask {
     if (!problems.isEmpty()) {
       throw new ConnectException(String.join("; ", problems));
     }
-    Optional<Read> whole =
-        asked.stream().filter(r -> r.request().table().isEmpty()).reduce((first, last) -> last);
-    carriedOut = whole.map(Read::next).map(this::mark);
-    position = whole.isPresent() || stored == null || stored.containsKey(SNAPSHOT) ? null : stored;
+    position = stored == null || stored.containsKey(SNAPSHOT) ? null : stored;
     if (position != null) {
-      server.obstacle(position).ifPresent(this::abandonPosition);
+      server
+          .obstacle(position)
+          .map(why -> "the database changed: " + why)
+          .or(() -> unreadable)
+          .ifPresent(this::abandonPosition);
     }
     withheld.start(database, position != null);
     status.found(database);
@@ -164,8 +171,7 @@ public final class ChangeSourceTask extends SourceTask {
     } catch (KafkaException | DebeziumException e) {
       throw CaptureFault.named(e, topics.source());
     }
-    Clock clock = Clock.systemUTC();
-    var due = new DueCopies(System::nanoTime, progress);
+    due = new DueCopies(System::nanoTime, progress);
     copies =
         new TableCopies(
             changes,
@@ -178,9 +184,12 @@ public final class ChangeSourceTask extends SourceTask {
             clock::millis,
             this::mark);
     tables =
-        new TableEvents(server, out, copies, status, clock, withheld, database.leftOut().keySet());
-    long from = whole.map(Read::next).orElse(0L);
-    asked.stream().filter(r -> r.next() > from).forEach(this::add);
+        new TableEvents(
+            server, out, copies, status, clock, withheld, missed, database.leftOut().keySet());
+    snapshots =
+        new SourceSnapshots(
+            changes, due, out, status, server::unloggedTables, this::mark, System::nanoTime);
+    requests.from(RequestReader.marked(stream, context.offsetStorageReader())).forEach(this::add);
     due.restoreStale();
     responder =
         new ProbeResponder(
@@ -189,17 +198,16 @@ public final class ChangeSourceTask extends SourceTask {
   }
 
   private void abandonPosition(String obstacle) {
-    String warning = "all tables were read again, because the database changed: " + obstacle;
-    log.warn("Change source {}: {}", topics.source(), warning);
-    database.warnings().add(warning);
+    log.warn("Change source {} abandons its log position: {}", topics.source(), obstacle);
+    missed.abandon(obstacle);
     position = null;
   }
 
   @Override
   public List<SourceRecord> poll() throws InterruptedException {
-    if (postponed != null) {
+    if (postponed) {
       Await.pause(ChangeStream.RECONNECT_PAUSE);
-      capture(postponed);
+      capture(Optional.empty());
       return null;
     }
     List<SourceRecord> records = new ArrayList<>();
@@ -207,27 +215,29 @@ public final class ChangeSourceTask extends SourceTask {
       owing = false;
       load(database.tables().values(), records);
     }
-    List<Read> asked = requests.poll();
-    if (asked.stream().anyMatch(r -> r.request().table().isEmpty())) {
-      stopCapture();
-      capture(asked);
-      if (postponed != null) {
-        return records;
-      }
-    } else {
-      asked.forEach(this::add);
-    }
+    requests.poll().forEach(this::add);
     if (isFollowing()) {
       cuts.begin().ifPresent(cut -> out.cut(cut, at(position), records));
       tables.emptyLeftOut(at(position), records);
       copies.open(at(position), records);
     }
-    List<SourceRecord> captured = pollStream();
+    List<SourceRecord> captured;
+    try {
+      captured = changes.poll();
+    } catch (RetriableException e) {
+      throw e;
+    } catch (KafkaException | DebeziumException e) {
+      recover(e);
+      return null;
+    }
     int taken = captured == null ? 0 : captured.size();
     for (int i = 0; i < taken; i++) {
       translate(captured.get(i), records);
     }
     if (isFollowing()) {
+      missed.captured(changes.capturedUntil().orElseGet(status::madeAtMillis));
+      snapshots.poll(taken, at(position), records);
+      stuck &= snapshots.isWaiting();
       copies.poll(taken, at(position), records);
       cuts.end(taken, copies.missingTables(), records);
       responder
@@ -235,7 +245,7 @@ public final class ChangeSourceTask extends SourceTask {
           .forEach(one -> out.respond(one, at(position), records));
     }
     withheld.save(records);
-    TopicRecords.extend(stream, progress.fields(), records);
+    TopicRecords.extend(stream, missed.fields(progress.fields()), records);
     ended = isFollowing() && !progress.isLoading();
     status.stalled(
         changes.isAway()
@@ -255,23 +265,24 @@ public final class ChangeSourceTask extends SourceTask {
     return ControlRecords.isChange((byte[]) record.key(), (byte[]) record.value());
   }
 
-  private List<SourceRecord> pollStream() throws InterruptedException {
-    try {
-      return changes.poll();
-    } catch (RetriableException e) {
-      throw e;
-    } catch (KafkaException | DebeziumException e) {
-      throw CaptureFault.named(e, topics.source());
+  /** Fails the task, unless a request for all tables waits behind an unreadable part of the log. */
+  private void recover(RuntimeException fault) {
+    if (!snapshots.isWaiting() || !CaptureFault.isUnreadable(fault)) {
+      throw CaptureFault.named(fault, topics.source());
     }
+    stopCapture();
+    // Only a repeated failure proves that the position is unusable.
+    String reason = "a snapshot was requested to skip this error: " + CaptureFault.text(fault);
+    stuck = !stuck;
+    capture(stuck ? Optional.empty() : Optional.of(reason));
   }
 
   private void add(Read asked) {
     asked
         .request()
         .table()
-        .ifPresent(
-            table ->
-                copies.add(new DueCopies.Due(table, asked.request(), asked.next(), asked.key())));
+        .map(table -> new DueCopies.Due(table, asked.request(), asked.next(), asked.key()))
+        .ifPresentOrElse(copies::add, () -> due.addAll(asked.next()));
   }
 
   private Position mark(long nextRequest) {
@@ -369,7 +380,7 @@ public final class ChangeSourceTask extends SourceTask {
     }
   }
 
-  /** Starts the first snapshot, and empties the tables that were dropped among skipped changes. */
+  /** Starts the first snapshot. */
   private void load(Collection<TableName> found, List<SourceRecord> records) {
     if (!found.stream().map(TableName::toString).allMatch(database::isKnown)) {
       // A table was created between the check and the start of the stream.
@@ -377,18 +388,7 @@ public final class ChangeSourceTask extends SourceTask {
       database = newest.serverProblems().isEmpty() ? newest : database;
       database.leftOut().forEach(status::leftOut);
     }
-    Set<TableName> unseen = new HashSet<>(topics.tables());
-    found.forEach(unseen::remove);
-    found.forEach(table -> status.exists(table, true));
-    copies.load(
-        found.stream()
-            .filter(table -> !status.isLeftOut(table))
-            .sorted(Comparator.comparing(TableName::toString))
-            .toList(),
-        at(position),
-        records);
-    server.dropped(unseen).forEach(table -> out.gone(table, at(position), records));
-    carriedOut.ifPresent(mark -> out.position(mark, records));
-    carriedOut = Optional.empty();
+    tables.started(found, topics.tables(), at(position), records);
+    snapshots.loaded(at(position), records);
   }
 }

@@ -2,8 +2,10 @@ package io.byssus.changes.source;
 
 import io.byssus.changes.database.DatabaseException;
 import io.byssus.tables.TableName;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+import org.apache.kafka.connect.errors.ConnectException;
 
 /** Reports the snapshots that keep failing or restarting. Not thread-safe. */
 final class CopyErrors {
@@ -17,13 +19,24 @@ final class CopyErrors {
     this.status = status;
   }
 
+  /** Describes a failure of the temporary files. */
+  static DatabaseException ofDisk(IOException e) {
+    String problem = "failed to store the keys of rows in " + System.getProperty("java.io.tmpdir");
+    return new DatabaseException(DatabaseException.Kind.OTHER, new IOException(problem, e));
+  }
+
   /**
-   * Records a failure.
+   * Records a failure, or fails the task if a retry needs a new one.
    *
    * @param failures the number of the table's failures in a row
    * @return whether the failure is lasting
    */
   boolean failed(TableName table, DatabaseException e, int failures) {
+    if (e.kind() == DatabaseException.Kind.LOGIN_REFUSED) {
+      // The password may have changed, which only a new task reads.
+      throw new ConnectException(
+          "the database rejected the login of the capture user: " + e.getMessage(), e);
+    }
     if (e.kind() == DatabaseException.Kind.NOT_ALLOWED) {
       status.failing(
           table,

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.hash.Hashing;
 import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.Row;
+import io.byssus.changes.database.RowJson;
 import io.byssus.changes.database.TableCopy;
 import io.byssus.changes.source.TopicRecords.Position;
 import io.byssus.tables.RowKey;
@@ -13,12 +14,14 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.connect.source.SourceRecord;
 
 /**
  * Writes the rows of one {@link TableCopy}, except those that the stream has changed since the copy
- * was opened. After a cascade, it also deletes the rows that the topic has and the copy lacks. Not
- * thread-safe.
+ * was opened. It then deletes the rows that the topic has and the copy lacks, because subscribers
+ * cannot derive those from the end of a snapshot. Not thread-safe.
  */
 final class CopyWriter implements AutoCloseable {
   private static final int MAX_BYTES = 8 << 20;
@@ -27,34 +30,38 @@ final class CopyWriter implements AutoCloseable {
   private static final int MAX_COMPARED_ROWS = 10_000;
 
   /**
-   * The rows that a cascade may have deleted.
+   * The rows that are deleted unless the copy has them.
    *
-   * @param ends the ends of the topic's partitions when the copy was opened
+   * @param partitionKeys empty for the whole table
+   * @param begin the ends of the topic's partitions when the snapshot started
+   * @param ends the same when this copy was opened, which may continue an earlier one
    */
-  record Cascade(TopicKeys topic, List<String> partitionKeys, List<Long> ends) {}
+  record Earlier(TopicKeys topic, List<String> partitionKeys, List<Long> begin, List<Long> ends) {}
 
   private final TableName table;
   private final TableCopy copy;
   private final TopicRecords out;
-  private final Cascade cascade;
+  private final Earlier earlier;
   private final String schemaDigest;
 
   /** The keys whose last record is current, so that the copy must neither write nor delete them. */
   private final ChangedKeys current = new ChangedKeys();
 
   private Iterator<Row> published;
+  private boolean indexed;
   private long rows;
 
   /**
    * Creates a writer.
    *
-   * @param cascade null if no deletes are written
+   * @param earlier null if no deletes are written
    */
-  CopyWriter(TableName table, TableCopy copy, TopicRecords out, Cascade cascade) {
+  CopyWriter(TableName table, TableCopy copy, TopicRecords out, Earlier earlier) {
     this.table = table;
     this.copy = copy;
     this.out = out;
-    this.cascade = cascade;
+    this.earlier = earlier;
+    indexed = earlier == null;
     schemaDigest = Hashing.sha256().hashString(copy.schema(), UTF_8).toString().substring(0, 16);
   }
 
@@ -65,9 +72,19 @@ final class CopyWriter implements AutoCloseable {
 
   /** Records a change from the stream. */
   void changed(RowKey key) throws IOException {
-    if (!copy.isStreamed()) {
+    if (!copy.isStreamed() || earlier != null) {
       current.add(key);
     }
+  }
+
+  /** Whether it writes deletes. */
+  boolean deletes() {
+    return earlier != null;
+  }
+
+  /** Whether it is still reading the topic, and so has written nothing. */
+  boolean isIndexing() {
+    return !indexed;
   }
 
   /** The number of rows that have been written. */
@@ -82,18 +99,19 @@ final class CopyWriter implements AutoCloseable {
    */
   boolean write(long millis, Position position, List<SourceRecord> records)
       throws DatabaseException, IOException {
+    indexed = indexed || earlier.topic.read(table, earlier.partitionKeys, earlier.ends);
     var source = new Change.Source(table, copy.position(), millis, schemaDigest);
     int bytes = 0;
-    while (bytes < MAX_BYTES && copy.isNextReady()) {
+    while (indexed && bytes < MAX_BYTES && copy.isNextReady()) {
       Row row = copy.next();
       if (row == null) {
-        return cascade == null || deleteMissing(millis, position, records);
+        return earlier == null || deleteMissing(millis, position, records);
       }
       if (!current.contains(row.key())) {
         bytes += out.row(new Change("r", null, row, source, millis), position, records);
         rows++;
-        if (cascade != null) {
-          current.add(row.key());
+        if (earlier != null) {
+          earlier.topic.rewritten(table, row.key());
         }
       }
     }
@@ -103,16 +121,13 @@ final class CopyWriter implements AutoCloseable {
   private boolean deleteMissing(long millis, Position position, List<SourceRecord> records)
       throws IOException {
     if (published == null) {
-      published = cascade.topic.rows(table, cascade.partitionKeys, cascade.ends).orElse(null);
-      if (published == null) {
-        return false;
-      }
+      published = earlier.topic.rows(table, earlier.partitionKeys, earlier.begin);
     }
-    var source = new Change.Source(table, copy.position(), millis);
     try {
       for (int i = 0; i < MAX_COMPARED_ROWS && published.hasNext(); i++) {
         Row row = published.next();
-        if (!current.contains(row.key())) {
+        if (!current.contains(row.key()) && hasCurrentKey(row)) {
+          var source = new Change.Source(table, copy.position(row.key()), millis);
           out.row(new Change("d", null, row, source, millis), position, records);
         }
       }
@@ -120,6 +135,13 @@ final class CopyWriter implements AutoCloseable {
     } catch (UncheckedIOException e) {
       throw e.getCause();
     }
+  }
+
+  /** Consumers could apply a delete with the columns of an earlier key to a row that exists. */
+  private boolean hasCurrentKey(Row row) throws IOException {
+    Optional<List<String>> columns = copy.keyColumns();
+    return columns.isEmpty()
+        || Set.copyOf(columns.get()).equals(Set.copyOf(RowJson.names(row.keyJson())));
   }
 
   @Override

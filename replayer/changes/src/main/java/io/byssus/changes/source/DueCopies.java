@@ -13,15 +13,18 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
- * The requests for snapshots of single tables that are not carried out yet. They are served in
- * order, except that a table which has to wait does not hold up the others, and that cascades and
- * the copies after migrations take turns with copies of whole tables. Not thread-safe.
+ * The requests for snapshots that are not carried out yet. They are served in order, except that a
+ * table which has to wait does not hold up the others, and that cascades and the copies after
+ * migrations take turns with copies of whole tables. Not thread-safe.
  */
 final class DueCopies {
   /**
@@ -73,6 +76,10 @@ final class DueCopies {
 
   private final LongSupplier nanos;
   private final List<Due> due = new ArrayList<>();
+
+  /** The offsets after the requests for all tables, which {@link SourceSnapshots} carries out. */
+  private final NavigableSet<Long> ofAll = new TreeSet<>();
+
   private final Map<TableName, Retry> retries = new HashMap<>();
   private final Map<TableName, Long> pausedUntil = new HashMap<>();
   private final Set<TableName> requested = new HashSet<>();
@@ -200,6 +207,30 @@ final class DueCopies {
     }
   }
 
+  /** Adds a request for all tables. Later requests wait for it. */
+  void addAll(long next) {
+    highest = next;
+    if (!progress.isFinished(next)) {
+      ofAll.add(next);
+    }
+  }
+
+  /** The offset after the last unfinished request for all tables. */
+  Optional<Long> lastOfAll() {
+    return Optional.ofNullable(ofAll.floor(Long.MAX_VALUE));
+  }
+
+  /** Records that a user's request for a whole table is written, but not yet read back. */
+  void expect(TableName table) {
+    requested.add(table);
+  }
+
+  /** As {@link #done}, for the requests for all tables up to an offset. */
+  long doneAll(long last) {
+    ofAll.headSet(last, true).clear();
+    return finish(last);
+  }
+
   /** Returns the next request that need not wait. */
   Optional<Due> next() {
     return nextUrgent()
@@ -225,7 +256,7 @@ final class DueCopies {
             && recurring.contains(next.table)
             && !progress.covers(next)
             && now - pausedUntil.getOrDefault(next.table, now) < 0;
-    return !paused && (retry == null || now - retry.at >= 0);
+    return !paused && ofAll.lower(next.next) == null && (retry == null || now - retry.at >= 0);
   }
 
   /**
@@ -333,7 +364,6 @@ final class DueCopies {
     Due first = satisfied.get(0);
     due.removeAll(new HashSet<>(satisfied));
     retries.remove(first.table);
-    progress.finished(satisfied.get(satisfied.size() - 1).next, due.stream().map(Due::next));
     if (first.isWholeTable()) {
       progress.discard(first.table);
       yielded.remove(first.table);
@@ -347,6 +377,12 @@ final class DueCopies {
     if (!isSuspect(first.table)) {
       progress.clearStale(first.table);
     }
-    return due.isEmpty() ? highest : due.get(0).next - 1;
+    return finish(satisfied.get(satisfied.size() - 1).next);
+  }
+
+  private long finish(long request) {
+    progress.finished(request, Stream.concat(due.stream().map(Due::next), ofAll.stream()));
+    long first = due.isEmpty() ? highest : due.get(0).next - 1;
+    return ofAll.isEmpty() ? first : Math.min(first, ofAll.first() - 1);
   }
 }

@@ -32,6 +32,11 @@ final class RequestReader implements AutoCloseable {
   /** Marks the other requests that the source itself has written. */
   static final String OWN = "own";
 
+  /**
+   * Marks the requests that replace one for all tables. Earlier releases treat them as a user's.
+   */
+  static final String ALL = "all";
+
   private static final Logger log = LoggerFactory.getLogger(RequestReader.class);
   private static final String NEXT_REQUEST = "next_request";
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -61,16 +66,16 @@ final class RequestReader implements AutoCloseable {
   }
 
   /** Takes ownership of the consumer. */
-  RequestReader(KafkaConsumer<byte[], byte[]> consumer, String topic, long from) {
+  RequestReader(KafkaConsumer<byte[], byte[]> consumer, String topic) {
     this.consumer = consumer;
     partition = new TopicPartition(topic, 0);
     consumer.assign(List.of(partition));
-    consumer.seek(partition, from);
-    position = from;
   }
 
-  /** The requests that lie there now. */
-  List<Read> all() {
+  /** Returns the existing requests from an offset on. {@link #poll} continues after them. */
+  List<Read> from(long offset) {
+    consumer.seek(partition, offset);
+    position = offset;
     long end = consumer.endOffsets(List.of(partition), FIRST_LOOK).get(partition);
     List<Read> all = new ArrayList<>();
     while (consumer.position(partition, FIRST_LOOK) < end) {

@@ -21,7 +21,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
-import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -96,7 +95,7 @@ final class TableCopies implements AutoCloseable {
         (more.isWholeTable() || more.deletesRows()) && !progress.isFinished(more.next());
     if (reads && more.isWholeTable() && progress.isLoading() && !following) {
       loading.add(more.table());
-    } else if (reads && !due.isSuspect(more.table())) {
+    } else if (reads && !more.key().equals(RequestReader.ALL) && !due.isSuspect(more.table())) {
       status.suspect(more.table(), "a snapshot of it was requested");
     }
     due.add(more);
@@ -112,7 +111,7 @@ final class TableCopies implements AutoCloseable {
       topics.topic(table);
       loading.add(table);
       if (due.need(table, StaleColumns.ALL, false)) {
-        out.request(table, position, records);
+        out.request(table, RequestReader.OWN, position, records);
       }
     }
   }
@@ -133,7 +132,7 @@ final class TableCopies implements AutoCloseable {
       status.suspect(table, reason);
     }
     if (due.need(table, stale, mayRecur)) {
-      out.request(table, position, records);
+      out.request(table, RequestReader.OWN, position, records);
     }
   }
 
@@ -160,7 +159,7 @@ final class TableCopies implements AutoCloseable {
       try {
         writer.changed(key);
       } catch (IOException e) {
-        failed(e);
+        failed(CopyErrors.ofDisk(e));
       }
     }
   }
@@ -239,11 +238,19 @@ final class TableCopies implements AutoCloseable {
       // The database sends a change before queries can see it.
       again("capture has already read changes that are newer than the snapshot", 0);
     } else {
-      begin = resumed.map(CopyProgress.Copy::begin).orElseGet(() -> topics.ends(table));
-      var cascade = current.deletesRows() ? new CopyWriter.Cascade(published, keys, begin) : null;
-      writer = new CopyWriter(table, copy, out, cascade);
+      List<Long> ends = topics.ends(table);
+      begin = resumed.map(CopyProgress.Copy::begin).orElse(ends);
+      var earlier = mayRemove() ? new CopyWriter.Earlier(published, keys, begin, ends) : null;
+      writer = new CopyWriter(table, copy, out, earlier);
       status.progress("snapshot of " + table);
     }
+  }
+
+  /** Whether the topic may have rows that the table lacks. DDL on some columns removes none. */
+  private boolean mayRemove() {
+    return !current.isWatermark()
+        && due.cause(satisfied).all()
+        && begin.stream().anyMatch(offset -> offset > 0);
   }
 
   /**
@@ -254,6 +261,11 @@ final class TableCopies implements AutoCloseable {
    */
   void poll(int taken, Position position, List<SourceRecord> records) {
     if (copy == null) {
+      return;
+    }
+    if (!writer.deletes() && mayRemove()) {
+      // A further cause has joined a migration. The next copy continues at the cursor.
+      close();
       return;
     }
     try {
@@ -267,7 +279,8 @@ final class TableCopies implements AutoCloseable {
           return;
         }
       }
-      if (saveProgress(position, records) && due.endTurn()) {
+      boolean canYield = current.isWholeTable() && writer.isIndexing() && !copy.isStreamed();
+      if ((saveProgress(position, records) || canYield) && due.endTurn()) {
         charge();
         close();
       } else {
@@ -277,7 +290,7 @@ final class TableCopies implements AutoCloseable {
     } catch (DatabaseException e) {
       failed(e);
     } catch (IOException e) {
-      failed(e);
+      failed(CopyErrors.ofDisk(e));
     } catch (IllegalArgumentException | IllegalStateException e) {
       failed(new DatabaseException(DatabaseException.Kind.OTHER, e));
     }
@@ -344,17 +357,7 @@ final class TableCopies implements AutoCloseable {
     return mark.apply(nextRequest);
   }
 
-  private void failed(IOException e) {
-    String problem = "failed to store the keys of rows in " + System.getProperty("java.io.tmpdir");
-    failed(new DatabaseException(DatabaseException.Kind.OTHER, new IOException(problem, e)));
-  }
-
   private void failed(DatabaseException e) {
-    if (e.kind() == DatabaseException.Kind.LOGIN_REFUSED) {
-      // The password may have changed, which only a new task reads.
-      throw new ConnectException(
-          "the database rejected the login of the capture user: " + e.getMessage(), e);
-    }
     long lostRows = writer == null || progress.covers(current) ? 0 : writer.rows();
     int failures = again(CaptureFault.text(e), lostRows);
     // One table must not keep the source from becoming ready. Its sinks still wait for it.

@@ -1,5 +1,6 @@
 package io.byssus.changes.source;
 
+import com.google.common.collect.Sets;
 import io.byssus.changes.database.ColumnNotice;
 import io.byssus.changes.database.Database;
 import io.byssus.changes.database.DebeziumStream;
@@ -11,6 +12,8 @@ import io.byssus.changes.source.TopicRecords.Position;
 import io.byssus.tables.StaleColumns;
 import io.byssus.tables.TableName;
 import java.time.Clock;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -32,6 +35,7 @@ final class TableEvents {
   private final CaptureStatus status;
   private final Clock clock;
   private final WithheldTables withheld;
+  private final MissedChanges missed;
   private final Set<TableName> toEmpty;
   private final Map<TableName, RowFormat> formats = new HashMap<>();
 
@@ -47,6 +51,7 @@ final class TableEvents {
       CaptureStatus status,
       Clock clock,
       WithheldTables withheld,
+      MissedChanges missed,
       Set<TableName> leftOut) {
     this.server = server;
     this.out = out;
@@ -54,6 +59,7 @@ final class TableEvents {
     this.status = status;
     this.clock = clock;
     this.withheld = withheld;
+    this.missed = missed;
     toEmpty = new HashSet<>(leftOut);
   }
 
@@ -62,6 +68,30 @@ final class TableEvents {
     toEmpty.stream().filter(status::isLeftOut).forEach(t -> out.gone(t, position, records));
     toEmpty.clear();
     withheld.takeSkipped().forEach(table -> out.gone(table, position, records));
+  }
+
+  /**
+   * Requests the tables of a new stream, and empties those that were dropped among skipped changes.
+   *
+   * @param earlier the tables that have a topic
+   */
+  void started(
+      Collection<TableName> found,
+      Set<TableName> earlier,
+      Position position,
+      List<SourceRecord> records) {
+    missed.started(earlier, position, records);
+    found.forEach(table -> status.exists(table, true));
+    copies.load(
+        found.stream()
+            .filter(table -> !status.isLeftOut(table))
+            .sorted(Comparator.comparing(TableName::toString))
+            .toList(),
+        position,
+        records);
+    server
+        .dropped(Sets.difference(earlier, Set.copyOf(found)))
+        .forEach(table -> out.gone(table, position, records));
   }
 
   /** Adds the change of a row. */
@@ -123,6 +153,7 @@ final class TableEvents {
   void notice(TableNotice notice, Position position, List<SourceRecord> records) {
     TableName table = notice.table();
     copies.passed(notice.position());
+    notice.skipped().ifPresent(gap -> missed.add(gap, List.of(table), position, records));
     switch (notice.kind()) {
       case TRUNCATED -> {
         copies.outdated(table);

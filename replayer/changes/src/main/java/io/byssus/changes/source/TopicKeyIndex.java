@@ -3,9 +3,11 @@ package io.byssus.changes.source;
 import com.google.common.collect.AbstractIterator;
 import com.google.common.collect.Iterators;
 import com.google.common.primitives.Bytes;
+import com.google.common.primitives.Ints;
 import com.google.common.primitives.Longs;
 import io.byssus.changes.database.Row;
 import io.byssus.replayer.TemporaryStore;
+import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ControlRecords;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableName;
@@ -23,7 +25,6 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import org.apache.kafka.clients.consumer.Consumer;
@@ -83,30 +84,61 @@ final class TopicKeyIndex implements TopicKeys, AutoCloseable {
   }
 
   @Override
-  public Optional<Iterator<Row>> rows(TableName table, List<String> partitionKeys, List<Long> ends)
+  public boolean read(TableName table, List<String> partitionKeys, List<Long> ends)
       throws IOException {
     store = store == null ? TemporaryStore.open() : store;
     consumer = consumer == null ? consumers.apply(CONSUMER) : consumer;
-    String topic = topics.topic(table);
     Set<TopicPartition> behind = new HashSet<>();
-    List<Iterator<List<Row>>> pages = new ArrayList<>();
-    for (String key : partitionKeys) {
-      var name = new TopicPartition(topic, new RowKey(key, "").partition(ends.size()));
-      partitions.putIfAbsent(name, new Partition(partitions.size()));
-      behind.add(name);
-      pages.add(new Pages(partitions.get(name), key));
+    if (partitionKeys.isEmpty()) {
+      behind.addAll(Topics.partitions(topics.topic(table), ends.size()));
     }
+    partitionKeys.forEach(key -> behind.add(name(table, key)));
+    behind.forEach(name -> partitions.putIfAbsent(name, new Partition(partitions.size())));
     try {
-      if (!catchUp(behind, ends)) {
-        return Optional.empty();
-      }
+      return catchUp(behind, ends);
     } catch (IOException e) {
       // The consumer has returned records that the store lacks.
       close();
       throw e;
     }
-    return Optional.of(
-        Iterators.concat(Iterators.transform(Iterators.concat(pages.iterator()), List::iterator)));
+  }
+
+  @Override
+  public void rewritten(TableName table, RowKey row) throws IOException {
+    Partition partition = partitions.get(name(table, row.partitionKey()));
+    // The database can match a requested key with another spelling, which lies in any partition.
+    if (partition != null) {
+      byte[] key = key(partition, row);
+      // Most rows of a first snapshot are absent, and a delete for each would fill the disk.
+      if (store.get(key).isPresent()) {
+        store.delete(key);
+      }
+    }
+  }
+
+  @Override
+  public Iterator<Row> rows(TableName table, List<String> partitionKeys, List<Long> before) {
+    List<Iterator<List<Row>>> pages = new ArrayList<>();
+    if (partitionKeys.isEmpty()) {
+      for (TopicPartition name : Topics.partitions(topics.topic(table), before.size())) {
+        Partition partition = partitions.get(name);
+        pages.add(
+            new Pages(partition, Ints.toByteArray(partition.id), before.get(name.partition())));
+      }
+    }
+    for (String key : partitionKeys) {
+      TopicPartition name = name(table, key);
+      Partition partition = partitions.get(name);
+      pages.add(
+          new Pages(partition, key(partition, new RowKey(key, "")), before.get(name.partition())));
+    }
+    return Iterators.concat(
+        Iterators.transform(Iterators.concat(pages.iterator()), List::iterator));
+  }
+
+  private TopicPartition name(TableName table, String partitionKey) {
+    int number = new RowKey(partitionKey, "").partition(topics.partitions());
+    return new TopicPartition(topics.topic(table), number);
   }
 
   private boolean catchUp(Set<TopicPartition> behind, List<Long> ends) throws IOException {
@@ -140,8 +172,7 @@ final class TopicKeyIndex implements TopicKeys, AutoCloseable {
       return;
     }
     if (read instanceof TableRecord.Deleted row) {
-      byte[] key =
-          Bytes.concat(prefix(partition, row.key().partitionKey()), utf8(row.key().sortKey()));
+      byte[] key = key(partition, row.key());
       if (record.value() == null) {
         store.delete(key);
       } else {
@@ -154,30 +185,27 @@ final class TopicKeyIndex implements TopicKeys, AutoCloseable {
     }
   }
 
-  private static byte[] prefix(Partition partition, String partitionKey) {
-    byte[] key = utf8(partitionKey);
-    return ByteBuffer.allocate(2 * Integer.BYTES + key.length)
-        .putInt(partition.id)
-        .putInt(key.length)
-        .put(key)
-        .array();
+  private static byte[] key(Partition partition, RowKey row) {
+    byte[] first = utf8(row.partitionKey());
+    return Bytes.concat(
+        Ints.toByteArray(partition.id), Ints.toByteArray(first.length), first, utf8(row.sortKey()));
   }
 
   private static byte[] utf8(String text) {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  /** The rows of one partition key. No native iterator stays open between pages. */
+  /** The rows of the entries with a prefix. No native iterator stays open between pages. */
   private final class Pages extends AbstractIterator<List<Row>> {
     private final Partition partition;
-    private final String partitionKey;
     private final byte[] prefix;
+    private final long before;
     private byte[] from;
 
-    Pages(Partition partition, String partitionKey) {
+    Pages(Partition partition, byte[] prefix, long before) {
       this.partition = partition;
-      this.partitionKey = partitionKey;
-      prefix = prefix(partition, partitionKey);
+      this.prefix = prefix;
+      this.before = before;
       from = prefix;
     }
 
@@ -190,7 +218,8 @@ final class TopicKeyIndex implements TopicKeys, AutoCloseable {
       try (RocksIterator entries = store.iterator()) {
         for (entries.seek(from); isOwn(entries) && page.size() < PAGE_ROWS; entries.next()) {
           byte[] value = entries.value();
-          if (Longs.fromByteArray(value) >= partition.firstLive) {
+          long offset = Longs.fromByteArray(value);
+          if (offset >= partition.firstLive && offset < before) {
             page.add(row(entries.key(), value));
           }
         }
@@ -208,8 +237,10 @@ final class TopicKeyIndex implements TopicKeys, AutoCloseable {
     }
 
     private Row row(byte[] key, byte[] value) {
-      var sortKey =
-          new String(key, prefix.length, key.length - prefix.length, StandardCharsets.UTF_8);
+      int start = 2 * Integer.BYTES;
+      int end = start + ByteBuffer.wrap(key).getInt(Integer.BYTES);
+      var partitionKey = new String(key, start, end - start, StandardCharsets.UTF_8);
+      var sortKey = new String(key, end, key.length - end, StandardCharsets.UTF_8);
       byte[] keyJson = Arrays.copyOfRange(value, Long.BYTES, value.length);
       return new Row(new RowKey(partitionKey, sortKey), keyJson, null);
     }

@@ -169,17 +169,20 @@ final class TopicRecords {
     return record(r.topic(), r.kafkaPartition(), (byte[]) r.key(), (byte[]) r.value(), position);
   }
 
-  /** Adds a request for a snapshot of a table, for this source itself. */
-  void request(TableName table, Position position, List<SourceRecord> records) {
-    byte[] request = new SnapshotRequest(Optional.of(table), List.of()).toJson();
-    byte[] key = RequestReader.OWN.getBytes(StandardCharsets.UTF_8);
-    records.add(record(topics.requests(), 0, key, request, position));
+  /** Adds a request for a snapshot of a table, with a key of {@link RequestReader}. */
+  void request(TableName table, String key, Position position, List<SourceRecord> records) {
+    request(new SnapshotRequest(Optional.of(table), List.of()), key, position, records);
   }
 
   /** Adds a request for the rows of a cascade or for a postponed watermark. */
   void cascade(SnapshotRequest request, Position position, List<SourceRecord> records) {
-    byte[] key = RequestReader.CASCADE.getBytes(StandardCharsets.UTF_8);
-    records.add(record(topics.requests(), 0, key, request.toJson(), position));
+    request(request, RequestReader.CASCADE, position, records);
+  }
+
+  /** Adds any request, for this source itself. */
+  void request(SnapshotRequest request, String key, Position position, List<SourceRecord> records) {
+    byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
+    records.add(record(topics.requests(), 0, bytes, request.toJson(), position));
   }
 
   private List<SourceRecord> everywhere(

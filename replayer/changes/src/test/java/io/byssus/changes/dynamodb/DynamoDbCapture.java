@@ -89,7 +89,7 @@ public final class DynamoDbCapture implements AutoCloseable {
     Map<String, Row> rows = mirrors.computeIfAbsent(table, name -> new HashMap<>());
     JsonNode value = JSON.readTree(record.value() == null ? "{}" : record.value());
     switch (value.path("byssus").asText()) {
-      case "watermark" -> watermarks = value.get("text").asInt();
+      case "watermark" -> watermarks = value.get("text").asInt(watermarks);
       case "truncated" -> rows.values().removeIf(row -> row.partition == record.partition());
       case "end-of-snapshot" -> sweep(table, record.partition(), value);
       default -> {

@@ -194,6 +194,7 @@ class DynamoDbCaptureTest {
     assertEquals(
         List.of("a", "c", "c"),
         source.changes.stream().map(change -> change.at("/after/v").asText()).toList());
+    assertTrue(source.capture.gaps().toString().contains("after a newer snapshot"));
   }
 
   @Test
@@ -218,6 +219,9 @@ class DynamoDbCaptureTest {
     server.advance(Duration.ofHours(25));
     awaitValues("trimmed");
     assertEquals("r", source.changes.get(0).get("op").asText());
+    source.capture.stopTask();
+    source.poll();
+    assertEquals(1, source.capture.gaps().size());
   }
 
   @Test
@@ -257,9 +261,11 @@ class DynamoDbCaptureTest {
     source.until(() -> server.requests("DescribeTable") >= described + 2);
     assertEquals(1, source.mirror("items").size());
     put(2, "b");
+    server.delete("items", "{\"id\":{\"N\":\"1\"}}");
     server.enableStream("items", "NEW_IMAGE");
-    awaitValues("a", "b");
+    awaitValues("b");
     source.catchUp("items");
+    assertEquals("d", source.changes.get(source.changes.size() - 1).get("op").asText());
     assertEquals(2, source.snapshots("items"), "emptying the table would count as a third");
   }
 
@@ -299,12 +305,19 @@ class DynamoDbCaptureTest {
     awaitValues("a", "b");
     assertEquals(1, source.snapshots("items"));
 
-    // A snapshot of everything discards the positions, but the table is not new.
     source.capture.stopTask();
     source.capture.request(new SnapshotRequest(Optional.empty(), List.of()));
     server.fail("DescribeTable", "AccessDeniedException");
     assertFailure("DescribeTable failed; allow that action in the IAM policy");
     assertEquals(2, source.mirror("items").size());
+
+    // The snapshot of all tables keeps the positions.
+    server.fail("DescribeTable", null);
+    put(2, "c");
+    put(2, "d");
+    source.until(() -> source.snapshots("items") == 2);
+    assertTrue(source.changes.stream().anyMatch(c -> c.at("/after/v").asText().equals("c")));
+    assertEquals(List.of(), source.capture.gaps());
   }
 
   @Test

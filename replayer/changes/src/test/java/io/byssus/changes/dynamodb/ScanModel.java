@@ -135,7 +135,7 @@ final class ScanModel {
         shards.forEach(shard -> shard.trimmed = shard.changes.size());
       }
       case 7 -> {
-        // A snapshot of all tables is requested, which discards the stored offset.
+        // The stored offset is discarded, as for a table that was left out.
         followed = -1;
         horizon = 0;
       }

@@ -236,6 +236,10 @@ class PostgresSnapshotTest {
       statement.execute("UPDATE notes SET note = 'a'");
       mirrors.capture.request(new SnapshotRequest(Optional.empty(), List.of()));
       mirrors.untilEquals(List.of("{\"id\":1,\"note\":\"a\"}"), () -> mirrors.rows("public.notes"));
+      mirrors.capture.stopTask();
+      mirrors.poll();
+      assertEquals(1, mirrors.capture.gaps().size());
+      assertTrue(mirrors.capture.gaps().get(0).contains("0x81"), mirrors.capture.gaps()::toString);
     }
   }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.util.concurrent.Futures;
 import io.byssus.changes.database.ChangeStream;
+import io.byssus.clustermap.health.SkippedChanges;
 import io.byssus.mariadb.DatabaseServer;
 import io.byssus.mariadb.EmbeddedMariaDb;
 import io.byssus.proto.definitions.v1.PartStatus;
@@ -227,6 +228,11 @@ public final class Capture implements AutoCloseable {
   /** The status of the running task, as {@code byssus describe} shows it. */
   public List<PartStatus> parts() {
     return CaptureStatus.of(config.get(ChangeSourceConfig.TOPICS)).orElseThrow().parts();
+  }
+
+  /** The running task's warnings about skipped changes, the latest first. */
+  public List<String> gaps() {
+    return parts().get(0).getWarningsList().stream().filter(SkippedChanges::isWarning).toList();
   }
 
   /** Whether the running task reports its generation as ready. */

@@ -9,6 +9,7 @@ import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.TableName;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -53,7 +54,10 @@ class CascadeTest {
       capture.untilReady();
       database.execute("SET sql_log_bin = 0", "DELETE FROM removed.items WHERE n = 1");
       capture.request(new SnapshotRequest(Optional.of(items), List.of()));
-      capture.until(Capture.Written::isEnd);
+      assertEquals(
+          Set.of(key(1, 1), key(11, 1)),
+          Set.copyOf(deletes(capture.until(Capture.Written::isEnd))));
+      capture.forgetRecords();
       database.execute("DELETE FROM removed.orders WHERE id = 1");
       assertEquals(List.of(key(1, 2), key(1, 3)), deletes(capture.until(is(key(1, 3)))));
 

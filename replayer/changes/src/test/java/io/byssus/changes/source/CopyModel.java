@@ -2,13 +2,12 @@ package io.byssus.changes.source;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Maps;
 import io.byssus.changes.database.CopyRequest;
 import io.byssus.changes.database.LogEnd;
-import io.byssus.changes.database.Row;
 import io.byssus.changes.database.SnapshotRate;
 import io.byssus.changes.database.TableCopy;
 import io.byssus.changes.database.TableNotice;
@@ -22,27 +21,30 @@ import io.byssus.tables.TableRecordReader;
 import io.byssus.testkit.Seed;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.apache.kafka.connect.source.SourceRecord;
 
 /**
  * Runs {@link TableCopies} and its collaborators against a {@link ModelDatabase}, with tasks that
- * die before or after a commit. No row may return to an older state, the end of a snapshot may
- * remove no row that the table has had all along, and neither may a delete. A watermark must follow
- * the deletes of earlier cascades, and at rest the mirror must equal the table.
+ * die before or after a commit. No row may return to an older state, and no delete may remove a
+ * current row. The end of a snapshot must find no row to remove, because subscribers need deletes.
+ * A watermark must follow the deletes of earlier cascades, and at rest the mirror must equal the
+ * table. A second phase adds changes that are not logged, each with a request for all tables.
  */
 final class CopyModel {
   private static final TableName TABLE = new TableName("d", "t");
   private static final Map<String, ?> STREAM = Map.of("server", "model");
   private static final Map<String, ?> REQUESTS = Map.of("requests", "model");
+
+  private static final SnapshotRequest ALL = new SnapshotRequest(Optional.empty(), List.of());
 
   private record Mirrored(long offset, int value) {}
 
@@ -62,8 +64,10 @@ final class CopyModel {
   /** The table's rows when each outstanding watermark was requested, by the log's end then. */
   private final Map<String, Set<String>> watermarks = new HashMap<>();
 
-  /** The tasks' view of the topic, which lags. */
-  private int indexed;
+  private final List<TableRecord> topic = new ArrayList<>();
+
+  /** Whether changes can be missing from the log, so that no cut or probe can be exact. */
+  private boolean unlogged;
 
   private List<Probe.Response> responses = List.of();
   private boolean loaded;
@@ -97,16 +101,49 @@ final class CopyModel {
       if (random.nextInt(20) == 0) {
         request(new SnapshotRequest(Optional.of(TABLE), List.of()), "");
       }
+      if (random.nextInt(20) == 0) {
+        request(new SnapshotRequest(Optional.of(TABLE), List.of("" + random.nextInt(4))), "");
+      }
+      if (random.nextInt(30) == 0) {
+        request(ALL, "");
+      }
       if (random.nextInt(5) == 0) {
         probes.start();
       }
-      List<SourceRecord> records = task.poll();
-      int fate = random.nextInt(12);
-      if (fate > 0 || omitted.contains(CopyRule.ONE_TRANSACTION)) {
-        commit(records, fate > 0);
-      }
-      task = fate < 2 ? new Task() : task;
+      task = step(task);
     }
+    settle(task);
+    if (omitted.isEmpty() || omitted.contains(CopyRule.ALL_AWAITS_END)) {
+      runUnlogged(task);
+    }
+  }
+
+  private void runUnlogged(Task first) {
+    Task task = first;
+    unlogged = true;
+    database.quiet = false;
+    for (int step = random.nextInt(20); step > 0; step--) {
+      database.maybeWrite(1);
+      if (random.nextInt(4) == 0) {
+        database.writeUnlogged();
+        request(ALL, "");
+      }
+      task = step(task);
+    }
+    settle(task);
+  }
+
+  /** Polls a task, and returns it or its successor. */
+  private Task step(Task task) {
+    List<SourceRecord> records = task.poll();
+    int fate = random.nextInt(12);
+    if (fate > 0 || omitted.contains(CopyRule.ONE_TRANSACTION)) {
+      commit(records, fate > 0);
+    }
+    return fate < 2 ? new Task() : task;
+  }
+
+  private void settle(Task task) {
     database.quiet = true;
     for (int step = 0; !task.isIdle(); step++) {
       assertTrue(step < 1_000, "the snapshots do not end");
@@ -132,6 +169,7 @@ final class CopyModel {
         if (withRows || !isFromSnapshot(record)) {
           cuts.planner().written(record, topicEnd);
           apply(read, topicEnd++);
+          topic.add(read);
           history.add(Map.copyOf(Maps.transformValues(mirror, Mirrored::value)));
         }
       }
@@ -153,8 +191,12 @@ final class CopyModel {
       mirror.put(key, new Mirrored(offset, value));
     } else if (record instanceof TableRecord.Deleted row) {
       String key = row.key().partitionKey() + row.key().sortKey();
-      // The deleted state must not return.
-      Optional.ofNullable(mirror.remove(key)).ifPresent(old -> newest.put(key, old.value + 1));
+      Mirrored old = mirror.remove(key);
+      if (old != null) {
+        assertNotEquals(old.value, database.rows.get(key), "the current row was deleted");
+        // The deleted state must not return.
+        newest.put(key, old.value + 1);
+      }
     } else if (record instanceof TableRecord.Watermark watermark) {
       Set<String> existing = watermarks.remove(watermark.text());
       int position = Integer.parseInt(watermark.text());
@@ -167,29 +209,17 @@ final class CopyModel {
     } else if (record instanceof TableRecord.Truncated) {
       mirror.clear();
     } else if (record instanceof TableRecord.EndOfSnapshot end) {
-      mirror.forEach(
-          (key, row) ->
-              assertTrue(
-                  row.offset >= end.begin() || database.rows.getOrDefault(key, -1) != row.value,
-                  "the snapshot skipped row " + key));
-      boolean swept = mirror.values().removeIf(row -> row.offset < end.begin());
-      assertFalse(swept && end.afterMigration(), "the snapshot of some columns removed a row");
-      loaded = true;
+      List<String> keys = end.partitionKeys();
+      for (String key : List.copyOf(mirror.keySet())) {
+        if (mirror.get(key).offset < end.begin()
+            && (keys.isEmpty() || keys.contains(key.substring(0, 1)))) {
+          int value = mirror.remove(key).value;
+          assertNotEquals(value, database.rows.get(key), "the snapshot skipped row " + key);
+          assertTrue(unlogged && end.afterMigration(), "row " + key + " has no delete");
+        }
+      }
+      loaded |= keys.isEmpty();
     }
-  }
-
-  private Optional<Iterator<Row>> published(
-      TableName table, List<String> partitionKeys, List<Long> ends) {
-    indexed += random.nextInt(history.size() - indexed);
-    if (indexed < ends.get(0) && !omitted.contains(CopyRule.CURRENT_INDEX)) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        history.get(indexed).keySet().stream()
-            .filter(key -> partitionKeys.contains(key.substring(0, 1)))
-            .sorted()
-            .map(key -> ModelDatabase.row(key, null))
-            .iterator());
   }
 
   /** The steps of {@link ChangeSourceTask#poll}, and the stream that they read. */
@@ -200,6 +230,7 @@ final class CopyModel {
     private final CopyProgress progress = new CopyProgress(offsets.getOrDefault(STREAM, Map.of()));
     private final DueCopies due = new DueCopies(() -> nanos, progress);
     private final TableCopies copies;
+    private final SourceSnapshots snapshots;
     private final ProbeResponder responder;
     private boolean starting = !offsets.containsKey(STREAM);
     private int streamed;
@@ -209,17 +240,20 @@ final class CopyModel {
       streamed = starting ? database.log.size() : (Integer) offsets.get(STREAM).get("index");
       nextRequest = offsets.containsKey(REQUESTS) ? (Integer) offsets.get(REQUESTS).get("next") : 0;
       var rate = new SnapshotRate(0, 1 + random.nextInt(5), () -> nanos);
+      LongFunction<Position> mark = next -> new Position(REQUESTS, Map.of("next", (int) next));
+      status.exists(TABLE, true);
+      snapshots = new SourceSnapshots(this, due, out, status, List::of, mark, () -> nanos);
       copies =
           new TableCopies(
               this,
               topics,
-              CopyModel.this::published,
+              new ModelKeys(topic, random, omitted),
               out,
               status,
               due,
               rate,
               () -> 0,
-              next -> new Position(REQUESTS, Map.of("next", (int) next)));
+              mark);
       readRequests();
       if (!omitted.contains(CopyRule.UNSETTLED_AFTER_RESTART)) {
         due.restoreStale();
@@ -232,7 +266,12 @@ final class CopyModel {
 
     private void readRequests() {
       while (nextRequest < requests.size()) {
-        copies.add(requests.get(nextRequest++));
+        DueCopies.Due next = requests.get(nextRequest++);
+        if (next.request().equals(ALL)) {
+          due.addAll(next.next());
+        } else {
+          copies.add(next);
+        }
       }
     }
 
@@ -250,8 +289,13 @@ final class CopyModel {
       if (starting) {
         starting = false;
         copies.load(List.of(TABLE), position(), records);
+        snapshots.loaded(position(), records);
       } else {
-        cuts.begin(random.nextBoolean());
+        if (unlogged) {
+          cuts.planner().begin();
+        } else {
+          cuts.begin(random.nextBoolean());
+        }
         copies.open(position(), records);
       }
       int taken = Math.min(random.nextInt(4), database.log.size() - streamed);
@@ -259,6 +303,7 @@ final class CopyModel {
         translate(database.log.get(streamed++), records);
         cuts.streamed(streamed, records.size());
       }
+      snapshots.poll(taken, position(), records);
       copies.poll(taken, position(), records);
       cuts.planner().end(taken, copies.missingTables(), records);
       responses = responder.poll(random.nextInt(4) > 0 ? probes.repeat() : List.of(), taken);
@@ -268,6 +313,9 @@ final class CopyModel {
 
     private void translate(ModelDatabase.Event event, List<SourceRecord> records) {
       out.position(position(), records);
+      if (event.equals(ModelDatabase.UNRELATED)) {
+        return;
+      }
       if (event.row() != null) {
         var source = new Change.Source(TABLE, new ModelDatabase.Position(streamed), 0);
         String op = event.row().columns() == null ? "d" : "u";
@@ -310,7 +358,8 @@ final class CopyModel {
           && nextRequest == requests.size()
           && !due.isSuspect(TABLE)
           && watermarks.isEmpty()
-          && cuts.isAtEnd()
+          && !snapshots.isWaiting()
+          && (unlogged || cuts.isAtEnd())
           && probes.repeat().isEmpty()
           && progress.fields().isEmpty()
           && due.next().isEmpty();
@@ -324,7 +373,8 @@ final class CopyModel {
     @Override
     public Optional<LogEnd> end() {
       int end =
-          omitted.contains(CopyRule.PROBE_QUERIES_DATABASE) || cuts.ignoresEnd()
+          omitted.contains(unlogged ? CopyRule.ALL_AWAITS_END : CopyRule.PROBE_QUERIES_DATABASE)
+                  || cuts.ignoresEnd()
               ? streamed
               : database.log.size();
       return Optional.of(new LogEnd(List.of("" + end), taken -> streamed >= end));

@@ -14,8 +14,14 @@ enum CopyRule {
   REDEFINITION_RESTARTS,
   /** A table that becomes suspect after its copy has started is copied again. */
   LATER_REQUEST,
-  /** The rows to delete after a cascade come from an index that has reached the topic's end. */
+  /** The rows to delete come from an index that has reached the topic's end. */
   CURRENT_INDEX,
+  /** A row that the copy has written is not deleted, although the index lacks that record. */
+  REWRITTEN_ROWS,
+  /** A resumed copy deletes no row that was written since its snapshot began. */
+  BEFORE_BEGIN,
+  /** A request for all tables waits for the end of the log, whose changes could hide newer rows. */
+  ALL_AWAITS_END,
   /** A watermark follows the copies that the commits before its request need. */
   WATERMARK_WAITS,
   /** A probe waits for the end of the database's log, not for the stream's own position. */

@@ -52,7 +52,7 @@ final class Mirror {
                           || end.partitionKeys().contains(row.getKey().partitionKey())));
     } else if (read instanceof TableRecord.Truncated) {
       rows.values().removeIf(row -> isOlder(row, record.partition(), record.offset()));
-    } else {
+    } else if (!(read instanceof TableRecord.Watermark)) {
       throw new AssertionError(read);
     }
   }

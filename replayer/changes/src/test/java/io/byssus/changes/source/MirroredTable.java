@@ -85,8 +85,18 @@ final class MirroredTable {
 
   /** The keys of the inserts that came from the binlog, in order. */
   List<String> inserts() {
+    return keys("{\"op\":\"c\"");
+  }
+
+  /** The keys of the deletes, in order. */
+  List<String> deletes() {
+    return keys("{\"op\":\"d\"");
+  }
+
+  /** The keys of the records whose values start with a text, in order. */
+  List<String> keys(String start) {
     return records().stream()
-        .filter(r -> r.value() != null && r.value().startsWith("{\"op\":\"c\""))
+        .filter(r -> r.value() != null && r.value().startsWith(start))
         .map(Capture.Written::key)
         .toList();
   }

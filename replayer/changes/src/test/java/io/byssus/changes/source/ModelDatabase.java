@@ -52,6 +52,8 @@ final class ModelDatabase {
 
   static final Event MIGRATION = new Event(null, TableNotice.Kind.REDEFINED, List.of("v"));
 
+  static final Event UNRELATED = new Event(null, null);
+
   final List<Event> log = new ArrayList<>();
   final Map<String, Integer> rows = new TreeMap<>();
 
@@ -125,6 +127,14 @@ final class ModelDatabase {
       rows.put(key, position);
       log.add(new Event(row(key, position), null));
     }
+  }
+
+  /** Changes or deletes a row without logging it. The log only advances. */
+  void writeUnlogged() {
+    String key = key();
+    log.add(UNRELATED);
+    rows.compute(key, (same, old) -> random.nextBoolean() ? null : log.size());
+    commits.put(log.size(), Map.copyOf(rows));
   }
 
   /** Deletes some rows with the key's first column, and may move one row there. */

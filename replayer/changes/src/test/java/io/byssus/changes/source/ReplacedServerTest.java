@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.mariadb.DatabaseServer;
+import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.mysql.DatabaseConnection.Engine;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.sql.ResultSet;
 import java.sql.SQLSyntaxErrorException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -199,6 +201,7 @@ class ReplacedServerTest {
       table.awaitSnapshots(2);
       table.awaitEqual(server);
       assertTrue(status(capture).contains("has purged binlog"), status(capture));
+      assertEquals(List.of("{\"id\":1}"), table.deletes());
 
       server.execute(insert(3));
       table.awaitEqual(server);
@@ -214,6 +217,49 @@ class ReplacedServerTest {
       table.awaitEqual(server);
       // GTIDs prove that nothing is missing.
       table.awaitSnapshots(gtids ? 2 : 3);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aSnapshotOfAllTablesSkipsOnlyABinlogThatCannotBeRead(Engine engine) throws Exception {
+    var all = new SnapshotRequest(Optional.empty(), List.of());
+    try (DatabaseServer server = start(engine, "data", 0, 1, false);
+        Capture capture = capture(server)) {
+      MirroredTable table = createTable(server, capture);
+      capture.stopTask();
+      server.execute(insert(2), "DELETE FROM shop.t WHERE id = 2", insert(3));
+      server.execute(
+          "SET sql_log_bin = 0",
+          "DELETE FROM shop.t WHERE id = 1",
+          "CREATE TABLE shop.unlogged(id INT PRIMARY KEY) SELECT 1 AS id");
+      capture.request(all);
+      table.awaitSnapshots(2);
+      assertEquals(List.of("{\"id\":2}", "{\"id\":3}"), table.inserts());
+      assertEquals(List.of("{\"id\":2}", "{\"id\":1}"), table.deletes());
+      capture.until(r -> r.isEnd() && r.table().table().equals("unlogged"));
+      assertEquals(List.of(), capture.gaps());
+
+      capture.stopTask();
+      Instant lost = Instant.now();
+      server.execute("FLUSH BINARY LOGS", insert(4), "FLUSH BINARY LOGS");
+      // The index still lists the file, so only the server's error 1236 reveals the loss.
+      Files.write(folder.resolve("data/binlog.000002"), new byte[100]);
+      String failure =
+          await().pollInSameThread().until(table::poll, Optional::isPresent).get().getMessage();
+      assertTrue(failure.contains("with: byssus changes snapshot"), failure);
+      capture.request(all);
+      table.awaitSnapshots(3);
+      capture.stopTask();
+      server.execute(insert(5));
+      table.awaitEqual(server);
+      assertEquals(3, table.snapshots());
+      assertEquals(1, capture.gaps().size(), status(capture));
+      String[] words = capture.gaps().get(0).split(":? ", -1);
+      assertTrue(
+          Instant.parse(words[6]).isBefore(lost) && Instant.parse(words[8]).isAfter(lost),
+          status(capture));
+      assertEquals(3, table.keys("{\"byssus\":\"watermark\",\"text\":\"changes may").size());
     }
   }
 

@@ -98,6 +98,13 @@ class TableCopiesTest {
       List<Capture.Written> all = capture.until(ends(4));
       assertEquals(
           Map.of("2", "{\"id\":2,\"v\":20}", "3", "{\"id\":3,\"v\":3}"), Mirror.of(table, all));
+      // The rows under an earlier primary key get no delete.
+      database.execute("ALTER TABLE mended.t DROP PRIMARY KEY, ADD PRIMARY KEY (id, v)");
+      all = capture.until(ends(4));
+      assertEquals(2, Mirror.byKey(table, all).size());
+      assertEquals(
+          List.of("{\"id\":1}"),
+          all.stream().filter(r -> r.value() == null).map(Capture.Written::key).toList());
     }
   }
 

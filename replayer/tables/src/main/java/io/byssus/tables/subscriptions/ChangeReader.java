@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.byssus.clustermap.health.SkippedChanges;
 import io.byssus.proto.changes.v1.Change;
 import io.byssus.proto.changes.v1.ChangeKind;
 import io.byssus.tables.RowKey;
@@ -26,8 +27,21 @@ final class ChangeReader {
    * @param change all but its table, generation and place in the topic
    * @param row the row's key in the store; empty where the change is the table's
    * @param committed where the database committed it
+   * @param gap names the period of changes that the topic lacks at this record
    */
-  record ReadChange(Change.Builder change, Optional<RowKey> row, CommitPosition committed) {}
+  record ReadChange(
+      Change.Builder change, Optional<RowKey> row, CommitPosition committed, Optional<String> gap) {
+    ReadChange(Change.Builder change, Optional<RowKey> row, CommitPosition committed) {
+      this(change, row, committed, Optional.empty());
+    }
+
+    /** Whether its time is a commit's. A delete without the old row may come from a snapshot. */
+    boolean isLogged() {
+      return change.getKind() == ChangeKind.WRITTEN
+          ? !change.getSnapshot()
+          : !change.getBefore().isEmpty();
+    }
+  }
 
   /**
    * Reads a record.
@@ -61,8 +75,9 @@ final class ChangeReader {
       change.setKind(ChangeKind.TRUNCATED);
       return new ReadChange(change, Optional.empty(), CommitPosition.UNKNOWN);
     }
-    if (record instanceof TableRecord.Watermark) {
-      return new ReadChange(change, Optional.empty(), CommitPosition.UNKNOWN);
+    if (record instanceof TableRecord.Watermark watermark) {
+      Optional<String> gap = Optional.of(watermark.text()).filter(SkippedChanges::isWarning);
+      return new ReadChange(change, Optional.empty(), CommitPosition.UNKNOWN, gap);
     }
     change.setKey(text(key, 0, key.length));
     boolean deleted = record instanceof TableRecord.Deleted;

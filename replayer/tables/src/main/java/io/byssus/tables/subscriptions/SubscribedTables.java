@@ -29,6 +29,7 @@ final class SubscribedTables implements AutoCloseable {
   private final ChangeTopics topics;
   private final TablePatterns wanted;
   private final SubscriptionPlace place;
+  private final Optional<ReplacedSource> source;
   private final Map<TopicPartition, TableName> assigned = new HashMap<>();
 
   /**
@@ -41,7 +42,9 @@ final class SubscribedTables implements AutoCloseable {
       Consumer<byte[], byte[]> consumer,
       ChangeTopics topics,
       TablePatterns wanted,
-      SubscriptionPlace place) {
+      SubscriptionPlace place,
+      Optional<ReplacedSource> source) {
+    this.source = source;
     this.consumer = consumer;
     this.topics = topics;
     this.wanted = wanted;
@@ -103,6 +106,11 @@ final class SubscribedTables implements AutoCloseable {
     }
   }
 
+  /** Present for the topics of a change source. Closed with this. */
+  Optional<ReplacedSource> source() {
+    return source;
+  }
+
   /** Whether none is known yet; then there is nothing to poll. */
   boolean isEmpty() {
     return assigned.isEmpty();
@@ -142,6 +150,7 @@ final class SubscribedTables implements AutoCloseable {
 
   @Override
   public void close() {
+    source.ifPresent(ReplacedSource::close);
     consumer.close(CloseOptions.timeout(CLOSE_LIMIT));
   }
 }

@@ -33,9 +33,9 @@ import org.slf4j.LoggerFactory;
  * One subscriber: reads the topics of a definition and sends the requested changes, on one thread.
  *
  * <p>At a switch or rollback, the subscriber first receives what the replaced generation has
- * written so far, and then the serving one from its beginning. Changes that it already had are
- * marked as replayed. Captured changes are compared by their position in the database's log, and
- * results by their time. Decision 0072 has the rules.
+ * written so far (see also {@link ReplacedSource}), and then the serving one from its beginning.
+ * Changes that it already had are marked as replayed. Captured changes are compared by their
+ * position in the database's log, and results by their time. Decision 0072 has the rules.
  */
 final class Subscription {
   private static final Logger log = LoggerFactory.getLogger(Subscription.class);
@@ -43,6 +43,9 @@ final class Subscription {
   private static final int MOST_BYTES = 1 << 20;
   private static final Duration POLL = Duration.ofMillis(250);
   private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+  private static final String GAP_ADVICE =
+      " continues with a snapshot of its current rows; 'byssus describe' names the cause";
 
   /** Proxies close a silent stream; nginx does after 60 seconds. */
   private static final long HEARTBEAT_NANOS = TimeUnit.SECONDS.toNanos(15);
@@ -60,6 +63,7 @@ final class Subscription {
   private int bytes;
   private String sent = "";
   private long sentAt;
+  private boolean awaitsSource;
 
   /** Whom changes are sent to. */
   interface Subscriber {
@@ -177,18 +181,18 @@ final class Subscription {
       var ends =
           Optional.of(tables).filter(any -> request.getCatchUp()).map(SubscribedTables::ends);
       while (subscriber.awaitReady()) {
-        if (handover.isEmpty() && ends.filter(tables::reached).isPresent()) {
+        if (!awaitsSource && handover.isEmpty() && ends.filter(tables::reached).isPresent()) {
           response.setCaughtUp(true);
           flush();
           return false;
         }
         for (ConsumerRecord<byte[], byte[]> record : poll(tables)) {
-          add(tables.table(record), record);
+          add(tables, record);
           if ((response.getChangesCount() >= MOST_CHANGES || bytes >= MOST_BYTES) && !flush()) {
             return false;
           }
         }
-        if (response.getChangesCount() > 0 && !flush()) {
+        if (response.getChangesCount() + response.getWarningsCount() > 0 && !flush()) {
           return false;
         }
         if (derived.isPresent()) {
@@ -199,6 +203,10 @@ final class Subscription {
         }
         if (handover.filter(tables::reached).isPresent()) {
           if (serving() != place.generation()) {
+            tables
+                .source()
+                .flatMap(old -> old.warning(clock.millis()))
+                .ifPresent(response::addWarnings);
             return true;
           }
           handover = Optional.empty();
@@ -212,7 +220,7 @@ final class Subscription {
           }
           tables.look(this::atBeginning);
           handover = handover(tables, handover);
-          lookAt = System.nanoTime() + LOOK_NANOS;
+          lookAt = System.nanoTime() + (awaitsSource ? LOOK_NANOS / 3 : LOOK_NANOS);
         }
       }
       return false;
@@ -225,7 +233,11 @@ final class Subscription {
    */
   private Optional<Map<TopicPartition, Long>> handover(
       SubscribedTables tables, Optional<Map<TopicPartition, Long>> fixed) {
-    if (serving() == place.generation()) {
+    int serving = serving();
+    // An earlier generation has kept running, and so has every change of this one.
+    awaitsSource =
+        serving > place.generation() && tables.source().filter(old -> !old.mayLeave()).isPresent();
+    if (serving == place.generation() || awaitsSource) {
       return Optional.empty();
     }
     // This also fails if the topics were deleted meanwhile, so that the subscriber resumes.
@@ -276,7 +288,8 @@ final class Subscription {
     return true;
   }
 
-  private void add(TableName table, ConsumerRecord<byte[], byte[]> record) {
+  private void add(SubscribedTables tables, ConsumerRecord<byte[], byte[]> record) {
+    TableName table = tables.table(record);
     PartitionPosition before =
         place.of(table, record.partition()).orElse(PartitionPosition.getDefaultInstance());
     ReadChange read;
@@ -293,6 +306,9 @@ final class Subscription {
       return;
     }
 
+    if (record.partition() == 0) {
+      read.gap().ifPresent(gap -> response.addWarnings(gap + ": " + name(table) + GAP_ADVICE));
+    }
     CommitPosition committed = read.committed();
     var after = before.toBuilder().setNextOffset(record.offset() + 1);
     after.setAfterDeletion(record.value() != null && read.change().getKind() == ChangeKind.DELETED);
@@ -311,6 +327,8 @@ final class Subscription {
     }
     if (derived.isPresent()) {
       markFirstLoad(read, record, after);
+    } else if (read.isLogged()) {
+      tables.source().ifPresent(source -> source.read(read.change().getCommitMs()));
     }
     if (news && matches(read.row())) {
       boolean history = record.offset() < before.getHistoryEnd();

@@ -60,6 +60,7 @@ public final class SubscriptionHost implements StreamHost, AutoCloseable {
   private final Supplier<String> logId;
 
   private final Supplier<List<StoredDefinition>> definitions;
+  private final Duration sourceTimeout;
   private final int maxSubscribers;
   private final ThreadPoolExecutor threads;
   private final Set<OpenSubscription> open = ConcurrentHashMap.newKeySet();
@@ -67,14 +68,16 @@ public final class SubscriptionHost implements StreamHost, AutoCloseable {
 
   /** Creates a host whose subscribers together hold at most {@code memoryBytes}. */
   public SubscriptionHost(KafkaClients kafka, long memoryBytes) {
-    this(kafka, memoryBytes, List::of, () -> "");
+    this(kafka, memoryBytes, List::of, () -> "", ReplacedSource.TIMEOUT);
   }
 
   SubscriptionHost(
       KafkaClients kafka,
       long memoryBytes,
       Supplier<List<StoredDefinition>> definitions,
-      Supplier<String> logId) {
+      Supplier<String> logId,
+      Duration sourceTimeout) {
+    this.sourceTimeout = sourceTimeout;
     this.logId = logId;
     this.definitions = definitions;
     this.kafka = kafka;
@@ -98,7 +101,8 @@ public final class SubscriptionHost implements StreamHost, AutoCloseable {
                           .get()
                           .cluster()
                           .map(cluster -> cluster.getLog().getTopicId())
-                          .orElse(""));
+                          .orElse(""),
+                  ReplacedSource.TIMEOUT);
           Gauge.builder("byssus.dispatcher.subscribers", host, SubscriptionHost::subscribers)
               .description(
                   "Open client subscriptions to captured changes or to the results of definitions")
@@ -196,7 +200,7 @@ public final class SubscriptionHost implements StreamHost, AutoCloseable {
             request.toBuilder().setCursor(cursor).build(),
             subscriber,
             served,
-            (place, wanted) -> open(topics.apply(place.generation()), place, wanted),
+            (place, wanted) -> open(source, topics.apply(place.generation()), place, wanted),
             warnings,
             derived,
             Clock.systemUTC());
@@ -244,11 +248,15 @@ public final class SubscriptionHost implements StreamHost, AutoCloseable {
   }
 
   private SubscribedTables open(
-      ChangeTopics topics, SubscriptionPlace place, TablePatterns wanted) {
+      DefinitionName source, ChangeTopics topics, SubscriptionPlace place, TablePatterns wanted) {
+    Optional<ReplacedSource> replaced =
+        source.kind().equals(ChangeTopics.SOURCE_KIND)
+            ? Optional.of(new ReplacedSource(kafka, topics, sourceTimeout))
+            : Optional.empty();
     Map<String, Object> settings =
         Map.of("fetch.max.bytes", FETCHED_BYTES, "max.partition.fetch.bytes", FETCHED_BYTES / 4);
     return new SubscribedTables(
-        kafka.consumer("byssus-subscriber", settings), topics, wanted, place);
+        kafka.consumer("byssus-subscriber", settings), topics, wanted, place, replaced);
   }
 
   @Override

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.clustermap.health.SkippedChanges;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.kafka.EmbeddedKafka;
 import io.byssus.model.ByssusException;
@@ -24,8 +25,10 @@ import io.byssus.runtime.Rpcs;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
+import io.byssus.tables.CaptureJson;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.ControlRecords;
+import io.byssus.tables.Probe;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.TableName;
 import io.grpc.Grpc;
@@ -36,6 +39,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -74,7 +78,7 @@ final class SubscriptionHostTest {
     var clients = new KafkaClients(kafka.bootstrapServers());
     admin = Admin.create(Map.of("bootstrap.servers", kafka.bootstrapServers()));
     producer = clients.producer("test", Map.of());
-    host = new SubscriptionHost(clients, 256 << 20);
+    host = new SubscriptionHost(clients, 256 << 20, List::of, () -> "", Duration.ofSeconds(3));
     listener =
         GrpcListener.on(new HostPort("127.0.0.1", 0), new Readiness(), new SimpleMeterRegistry())
             .service(
@@ -125,6 +129,22 @@ final class SubscriptionHostTest {
           assertThrows(StatusRuntimeException.class, () -> stream.forEachRemaining(response -> {}));
       assertEquals(ErrorCode.SHUTTING_DOWN, GrpcErrors.fromGrpc(end, ErrorCode.NO_REPLICA).code());
     }
+  }
+
+  @Test
+  void aGapInTheChangesArrivesAsAWarningWithoutWaitingForAChange() throws Exception {
+    String topic = create(ChangeTopics.of("test", "gaps", 1).topic(new TableName("shop", "t")));
+    serving(1);
+    var subscriber = new Subscriber(request("gaps"));
+    String gap = new SkippedChanges(1_000, 2_000, "purged").summary();
+    send(topic, ControlRecords.watermarkKey(), ControlRecords.watermark("verifying"), 0);
+    send(topic, ControlRecords.watermarkKey(), ControlRecords.watermark(gap), 0);
+    while (subscriber.warnings.isEmpty()) {
+      subscriber.receive();
+    }
+    assertEquals(
+        List.of(gap),
+        subscriber.warnings.stream().map(text -> text.split(": shop.t ", -1)[0]).toList());
   }
 
   @Test
@@ -248,6 +268,35 @@ final class SubscriptionHostTest {
         resumed.changes.stream().map(Change::getTable).toList());
   }
 
+  @Test
+  void aSubscriberLeavesAReplacedSourceOnlyWhenThatHasCaughtUpOrStopped() throws Exception {
+    List<ChangeTopics> all =
+        IntStream.range(0, 3).mapToObj(i -> ChangeTopics.of("test", "late", i + 1)).toList();
+    List<String> rows =
+        all.stream().map(one -> create(one.topic(new TableName("shop", "t")))).toList();
+    all.forEach(
+        one -> List.of(one.probes(), one.positions()).forEach(SubscriptionHostTest::create));
+    write(rows.get(1), "bob", 0);
+    write(rows.get(2), "cy", 0);
+    serving(1);
+    var subscriber = new Subscriber(request("late"));
+    serving(2, 1);
+    try (var probes = new KafkaClients(kafka.bootstrapServers()).consumer("probes", Map.of())) {
+      probes.assign(List.of(new TopicPartition(all.get(0).probes(), 0)));
+      probes.seekToBeginning(probes.assignment());
+      Probe probe = Probe.decode(probes.poll(Duration.ofSeconds(30)), Probe.class).get(0);
+      write(rows.get(0), "ada", 0);
+      send(all.get(0).positions(), null, CaptureJson.write(probe.complete(List.of())), 0);
+    }
+    assertEquals(List.of("1 ada", "2 bob"), subscriber.take(2));
+    assertEquals(List.of(), subscriber.warnings);
+
+    serving(3, 2);
+    assertEquals(List.of("3 cy"), subscriber.take(1));
+    assertEquals(1, subscriber.warnings.size());
+    assertTrue(subscriber.warnings.get(0).startsWith("changes may have been skipped between"));
+  }
+
   private static void assertRefused(String reason, SubscribeRequest.Builder request) {
     var refused = assertThrows(StatusRuntimeException.class, () -> new Subscriber(request));
     assertTrue(refused.getMessage().contains(reason), refused::toString);
@@ -307,6 +356,7 @@ final class SubscriptionHostTest {
   private static final class Subscriber {
     private final Iterator<SubscribeResponse> responses;
     private final List<Change> changes = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
     private String cursor;
     private int taken;
 
@@ -321,6 +371,7 @@ final class SubscriptionHostTest {
     private void receive() {
       SubscribeResponse response = responses.next();
       changes.addAll(response.getChangesList());
+      warnings.addAll(response.getWarningsList());
       cursor = response.getCursor();
     }
 

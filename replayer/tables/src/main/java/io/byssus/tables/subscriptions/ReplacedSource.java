@@ -1,0 +1,89 @@
+package io.byssus.tables.subscriptions;
+
+import io.byssus.clustermap.health.SkippedChanges;
+import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.Topics;
+import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.ProbeSender;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.clients.producer.Producer;
+
+/**
+ * Holds a subscriber in a generation of a change source until that has read the database's log to
+ * its end. A rebuild has earlier changes only as rows of its first snapshot. Not thread-safe.
+ */
+final class ReplacedSource implements AutoCloseable {
+  /** How long the generation may neither respond nor deliver a change. */
+  static final Duration TIMEOUT = Duration.ofMinutes(3);
+
+  private static final Duration POLL = Duration.ofMillis(100);
+
+  private final KafkaClients kafka;
+  private final ChangeTopics names;
+  private final Duration timeout;
+  private Producer<byte[], byte[]> producer;
+  private ProbeSender probes;
+  private long activeAt;
+  private long lastCommitMs;
+  private boolean over;
+  private boolean stopped;
+
+  /** Does not connect yet. */
+  ReplacedSource(KafkaClients kafka, ChangeTopics names, Duration timeout) {
+    this.kafka = kafka;
+    this.names = names;
+    this.timeout = timeout;
+  }
+
+  /** Records a change that the subscription has read. */
+  void read(long commitMs) {
+    lastCommitMs = Math.max(lastCommitMs, commitMs);
+    activeAt = System.nanoTime();
+  }
+
+  /** Whether the subscriber may leave at the topics' current ends. Blocks only briefly. */
+  boolean mayLeave() {
+    if (over) {
+      return true;
+    }
+    if (probes == null) {
+      try (Topics topics = kafka.topics(names.cluster())) {
+        if (topics.describe(names.probes()).isEmpty()) {
+          // The generation is deleted, or runs on a release without probes.
+          stopped = topics.describe(names.requests()).isEmpty();
+          over = true;
+          return true;
+        }
+        producer = kafka.producer("byssus-subscriber", Map.of());
+        probes = new ProbeSender(List.of(names), kafka, topics, producer);
+      }
+      probes.start(names, Map.of(), true);
+      activeAt = System.nanoTime();
+    }
+    boolean complete = !probes.poll(POLL).isEmpty();
+    stopped = !complete && System.nanoTime() - activeAt > timeout.toNanos();
+    over = complete || stopped;
+    return over;
+  }
+
+  /** The warning for a subscriber that leaves a generation which has not caught up. */
+  Optional<String> warning(long nowMs) {
+    String reason = "the replaced generation of the change source was stopped or deleted";
+    return Optional.of(new SkippedChanges(lastCommitMs, nowMs, reason))
+        .filter(gap -> stopped)
+        .map(gap -> gap.summary() + ": " + gap.reason());
+  }
+
+  @Override
+  public void close() {
+    if (probes != null) {
+      probes.close();
+    }
+    if (producer != null) {
+      producer.close(Duration.ZERO);
+    }
+  }
+}
