@@ -1,5 +1,6 @@
 package io.byssus.dispatcher;
 
+import io.byssus.definitions.ConnectionSettings;
 import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.NamedTable;
@@ -12,12 +13,13 @@ import io.byssus.runtime.config.Section;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Two kinds for the tests of definitions: a {@code Source}, and a {@code Copy} that reads either.
  */
 public final class CopiesFamily implements Family {
-  private record Source(String table, int partitions) {}
+  private record Source(String table, int partitions, Optional<List<String>> server) {}
 
   private record Copy(DefinitionName from, Optional<String> table, boolean stores)
       implements NamedTable {
@@ -59,7 +61,21 @@ public final class CopiesFamily implements Family {
     @Override
     public Source read(Section spec) {
       return new Source(
-          spec.string("table").required(), spec.integer("partitions", 1, 256).orElse(4));
+          spec.string("table").required(),
+          spec.integer("partitions", 1, 256).orElse(4),
+          spec.optionalSection(
+              "server",
+              server ->
+                  Stream.of("user", "address", "database")
+                      .map(key -> server.string(key).required())
+                      .toList()));
+    }
+
+    @Override
+    public Optional<ConnectionSettings> connection(Source source) {
+      return Optional.of(
+          new ConnectionSettings(
+              "server", List.of("user"), List.of("address"), List.of("database")));
     }
   }
 

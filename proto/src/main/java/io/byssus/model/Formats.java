@@ -48,6 +48,9 @@ public final class Formats {
   /** The first format with conditions on the tag of a record. */
   public static final int TAG_CONDITIONS = 5;
 
+  /** The first format in which a generation's connection settings change without a rebuild. */
+  public static final int RECONNECTIONS = 5;
+
   /** The highest format that this release reads, and writes once the cluster has reached it. */
   public static final int HIGHEST = 5;
 

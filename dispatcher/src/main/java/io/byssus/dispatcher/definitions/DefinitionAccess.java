@@ -151,6 +151,9 @@ final class DefinitionAccess {
       if (kind != null) {
         generation.setYaml(kind.redact(generation.getYaml()));
       }
+      if (generation.hasConnection()) {
+        generation.getConnectionBuilder().clearPreviousYaml();
+      }
       generation.getStatusBuilderList().stream()
           // Only the control plane's own status names definitions that the text does not name.
           .filter(status -> status.getNodeId().isEmpty())

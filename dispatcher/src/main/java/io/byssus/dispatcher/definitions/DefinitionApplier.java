@@ -9,11 +9,13 @@ import io.byssus.definitions.yaml.Definitions;
 import io.byssus.model.Alert;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
+import io.byssus.model.Formats;
 import io.byssus.proto.definitions.v1.AppliedDefinition;
 import io.byssus.proto.definitions.v1.DefinitionChange;
 import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.internal.v1.DefinitionText;
+import io.byssus.proto.internal.v1.Reconnection;
 import io.byssus.runtime.SecurityMode;
 import io.byssus.runtime.config.ConfigException;
 import io.byssus.runtime.config.ConfigProblem;
@@ -103,7 +105,7 @@ final class DefinitionApplier {
   }
 
   /** What became of each document, in the order of the text. */
-  List<AppliedDefinition> apply(boolean validateOnly) {
+  List<AppliedDefinition> apply(boolean validateOnly, int clusterFormat) {
     var graph = new DefinitionGraph(stored.all(""));
     definitions.forEach(each -> graph.put(each.name(), each.spec(), each.inputs()));
     requireInputs(graph);
@@ -111,7 +113,13 @@ final class DefinitionApplier {
       access.requireIndirect(each.name(), each.spec(), graph.specs(each.inputs()));
     }
     List<DefinitionText> texts = definitions.stream().map(each -> text(each, graph)).toList();
-    List<AppliedDefinition> applied = access.hidingNames(() -> stored.store(texts, validateOnly));
+    boolean reconnects = clusterFormat >= Formats.RECONNECTIONS;
+    List<DefinitionText> storable =
+        reconnects
+            ? texts
+            : texts.stream().map(text -> text.toBuilder().clearReconnections().build()).toList();
+    List<AppliedDefinition> applied =
+        access.hidingNames(() -> stored.store(storable, validateOnly));
     Map<Integer, AppliedDefinition> byLine = new TreeMap<>();
     for (int i = 0; i < applied.size(); i++) {
       CheckedDefinition definition = definitions.get(i);
@@ -124,8 +132,19 @@ final class DefinitionApplier {
             "this definition is frozen, and does not run until 'byssus admin rebuild-definitions'"
                 + " (in a restore drill, with --drill)");
       }
-      if (applied.get(i).getChange() == DefinitionChange.CHANGED) {
+      List<Reconnection> reconnections = texts.get(i).getReconnectionsList();
+      if (applied.get(i).getInPlace()) {
+        if (reconnections.stream().anyMatch(Reconnection::getNewAddress)) {
+          warnings.add(
+              "if the new settings lead to another database, this definition and those that"
+                  + " depend on it are rebuilt");
+        }
+      } else if (applied.get(i).getChange() == DefinitionChange.CHANGED) {
         warnings.addAll(rebuilt(definition.name(), graph));
+        if (!reconnects && !reconnections.isEmpty()) {
+          warnings.add(
+              "new connection settings cause a rebuild until 'byssus admin finish-upgrade'");
+        }
       }
       AppliedDefinition.Builder result = applied.get(i).toBuilder().addAllWarnings(warnings);
       byLine.put(
@@ -182,20 +201,21 @@ final class DefinitionApplier {
 
   private DefinitionText text(CheckedDefinition definition, DefinitionGraph graph) {
     DefinitionName name = definition.name();
-    int sameAs =
+    Generation same =
         graph
             .stored(name)
             .filter(
                 held -> StoredDefinitions.spec(name, held).equals(Optional.of(definition.spec())))
-            .map(Generation::getNumber)
-            .orElse(0);
+            .orElse(Generation.getDefaultInstance());
     DefinitionText.Builder text =
         DefinitionText.newBuilder()
             .setKind(name.kind())
             .setName(name.name())
             .setYaml(definition.yaml())
             .setAuthor(access.author())
-            .setSameAs(sameAs);
+            .setSameAs(same.getNumber())
+            .setSameAsRevision(same.getConnection().getRevision())
+            .addAllReconnections(ReconnectionPlanner.plan(definition, graph.generations(name)));
     definition
         .inputs()
         .forEach(input -> text.addInputsBuilder().setKind(input.kind()).setName(input.name()));

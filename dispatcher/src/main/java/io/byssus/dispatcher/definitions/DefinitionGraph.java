@@ -70,6 +70,11 @@ final class DefinitionGraph {
     return Optional.ofNullable(stored.get(name));
   }
 
+  /** All generations of a definition before the change, beginning with the current one. */
+  List<Generation> generations(DefinitionName name) {
+    return generations.getOrDefault(name, List.of());
+  }
+
   /** Empty if there is no such definition, or only another release can read it. */
   Optional<Object> spec(DefinitionName name) {
     return specs.computeIfAbsent(
@@ -98,7 +103,7 @@ final class DefinitionGraph {
         .equals(Optional.of(spec))) {
       return List.of();
     }
-    return generations.getOrDefault(name, List.of()).stream()
+    return generations(name).stream()
         .filter(one -> RUNNING.contains(one.getState()) && !one.getFrozen())
         .flatMap(one -> StoredDefinitions.spec(name, one).stream())
         .flatMap(running -> DefinitionAccess.kindOf(name).conflicts(spec, running).stream())

@@ -81,7 +81,7 @@ public final class DefinitionService implements BindableService {
     text.refuseUnsafeSettings(clusterName.get());
     text.refuseNewerSettings(clusterFormat.getAsInt());
     return ApplyDefinitionsResponse.newBuilder()
-        .addAllApplied(text.apply(request.getValidateOnly()))
+        .addAllApplied(text.apply(request.getValidateOnly(), clusterFormat.getAsInt()))
         .build();
   }
 
@@ -222,11 +222,21 @@ public final class DefinitionService implements BindableService {
     DefinitionText replaced =
         text.setYaml(REBUILT + highest + ": replaced\n" + yaml)
             .setSameAs(current.getNumber())
+            .setSameAsRevision(current.getConnection().getRevision())
             .build();
     for (DefinitionText each : List.of(replaced, next)) {
       access.hidingNames(() -> stored.store(List.of(each), false));
     }
     return RebuildDefinitionResponse.newBuilder().setDefinition(toResponse(find(name))).build();
+  }
+
+  /** Whether a rebuild has replaced a generation, so that no text leads back to it. */
+  static boolean isReplaced(Generation generation) {
+    return generation
+        .getYaml()
+        .lines()
+        .limit(1)
+        .anyMatch(l -> l.matches(REBUILT + "\\d+: replaced"));
   }
 
   private DefinitionAccess access() {

@@ -145,6 +145,37 @@ class DefinitionCommandTest {
   }
 
   @Test
+  void waitingEndsWhenNewConnectionSettingsAreInUse() throws IOException {
+    run(0, "apply --wait -f " + shop);
+    Files.writeString(shop, SHOP.replace("user: byssus", "user: ada") + "---\n" + ORDERS);
+    dispatcher.definitions.reconnectingCalls = 3;
+    run(0, "apply --dry-run -f " + shop);
+    assertTrue(command.text().contains("shop would reconnect without a rebuild"), command::text);
+    run(4, "apply --wait 1ms -f " + shop);
+    assertTrue(command.errors().contains("waits for new connection settings"), command::errors);
+    run(0, "apply --wait -f " + shop);
+    assertEquals(0, dispatcher.definitions.reconnectingCalls);
+    assertTrue(command.errors().endsWith("shop serves\nSink orders serves\n"), command::errors);
+  }
+
+  @Test
+  void waitingFollowsTheRebuildFromAnotherDatabase() throws IOException {
+    run(0, "apply --wait -f " + shop);
+    Files.writeString(shop, SHOP.replace("db:3306", "other:3306") + "---\n" + ORDERS);
+    dispatcher.definitions.reconnectingCalls = 2;
+    dispatcher.definitions.otherDatabase = true;
+    run(0, "apply --wait -f " + shop);
+    assertEquals(
+        List.of(
+            "waiting for ChangeSource shop: connecting",
+            "ChangeSource shop is rebuilt, because capture cannot continue in the database at its"
+                + " address",
+            "ChangeSource shop serves, generation 3",
+            "Sink orders serves, generation 4"),
+        command.errors().lines().toList());
+  }
+
+  @Test
   void waitingOutlastsAnUnavailableStatus() {
     // Has the exit code of a timeout, but the SDK does not retry it until the deadline of the call.
     dispatcher.definitions.failures.add(ErrorCode.REPLICA_HALTED);

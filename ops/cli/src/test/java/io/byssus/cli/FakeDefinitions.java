@@ -1,5 +1,6 @@
 package io.byssus.cli;
 
+import io.byssus.clustermap.health.DefinitionHealth;
 import io.byssus.definitions.yaml.CheckedDefinition;
 import io.byssus.definitions.yaml.Definitions;
 import io.byssus.model.ByssusException;
@@ -50,6 +51,12 @@ final class FakeDefinitions extends DefinitionServiceImplBase {
   /** The part that the next generation to serve reports; null for none. */
   volatile PartStatus servingReport;
 
+  /** The number of status calls for which the next changed definition is reconnecting. */
+  volatile int reconnectingCalls;
+
+  /** Whether that definition then turns out to be in another database, and rebuilds all. */
+  volatile boolean otherDatabase;
+
   private final TreeMap<String, Definition> definitions = new TreeMap<>();
   private int lastGeneration;
   private boolean frozen;
@@ -87,7 +94,19 @@ final class FakeDefinitions extends DefinitionServiceImplBase {
         before == null
             ? Definition.newBuilder().setKind(checked.name().kind()).setName(checked.name().name())
             : before.toBuilder();
-    if (!validateOnly) {
+    if (before != null && reconnectingCalls > 0) {
+      applied.setInPlace(true);
+      if (!validateOnly) {
+        after
+            .getGenerationsBuilder(0)
+            .setYaml(checked.yaml())
+            .addStatusBuilder()
+            .addPartsBuilder()
+            .setPart(DefinitionHealth.RECONNECTING_PART)
+            .setProgress("connecting");
+        definitions.put(key, after.build());
+      }
+    } else if (!validateOnly) {
       Generation.Builder generation =
           Generation.newBuilder()
               .setNumber(++lastGeneration)
@@ -110,6 +129,9 @@ final class FakeDefinitions extends DefinitionServiceImplBase {
     if (!failures.isEmpty()) {
       caller.onError(GrpcErrors.toGrpc(new ByssusException(failures.remove(), "no status")));
       return;
+    }
+    if (reconnectingCalls > 0 && --reconnectingCalls == 0) {
+      definitions.replaceAll((key, definition) -> reconnected(definition));
     }
     Definition found = definitions.get(request.getKind() + " " + request.getName());
     if (found == null) {
@@ -137,6 +159,16 @@ final class FakeDefinitions extends DefinitionServiceImplBase {
       }
     }
     answer(caller, GetDefinitionResponse.newBuilder().setDefinition(told).build());
+  }
+
+  private Definition reconnected(Definition definition) {
+    Definition.Builder changed = definition.toBuilder();
+    Generation.Builder current = changed.getGenerationsBuilder(0).clearStatus().clone();
+    if (otherDatabase) {
+      changed.addGenerations(
+          0, current.setNumber(++lastGeneration).setState(GenerationState.BUILDING));
+    }
+    return changed.build();
   }
 
   private static boolean isBuilding(Definition definition) {

@@ -6,6 +6,7 @@ import io.byssus.proto.definitions.v1.Endpoint;
 import io.byssus.runtime.config.Section;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * One kind of definition. What it reads is also its JSON Schema, so every setting has a few words
@@ -54,6 +55,11 @@ public interface DefinitionKind<T> {
    */
   default Map<String, Integer> settingFormats(T spec) {
     return Map.of();
+  }
+
+  /** The settings of a spec that change without a rebuild; empty if it has none. */
+  default Optional<ConnectionSettings> connection(T spec) {
+    return Optional.empty();
   }
 
   /** Whether its readers select captured tables, so that it needs no {@link NamedTable}. */

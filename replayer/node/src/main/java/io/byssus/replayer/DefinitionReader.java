@@ -10,6 +10,7 @@ import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.definitions.family.StoredGenerations;
 import io.byssus.definitions.yaml.AlertSettings;
 import io.byssus.definitions.yaml.Definitions;
+import io.byssus.proto.definitions.v1.ConnectionChange;
 import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.proto.definitions.v1.GenerationInput;
 import io.byssus.proto.internal.v1.ListStoredDefinitionsRequest;
@@ -21,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Lists the stored definitions, and reads them by the kinds that the families here know. */
 final class DefinitionReader {
@@ -77,7 +79,7 @@ final class DefinitionReader {
     Reading reading = kinds.get(definition.getKind());
     if (reading == null) {
       return new ReadGeneration(
-          generation(definition, generation, ""),
+          generation(definition, generation, yaml -> ""),
           Optional.empty(),
           "this replayer does not support the kind "
               + definition.getKind()
@@ -85,30 +87,34 @@ final class DefinitionReader {
     }
     try {
       return new ReadGeneration(
-          generation(
-              definition, generation, Definitions.readStored(generation.getYaml(), reading.kind())),
+          generation(definition, generation, yaml -> Definitions.readStored(yaml, reading.kind())),
           Optional.of(reading.family()),
           "",
           AlertSettings.of(definition.getGenerations(0).getYaml(), reading.kind()));
     } catch (ConfigException e) {
       return new ReadGeneration(
-          generation(definition, generation, ""), Optional.empty(), e.getMessage());
+          generation(definition, generation, yaml -> ""), Optional.empty(), e.getMessage());
     }
   }
 
   private static RunnableGeneration generation(
-      StoredDefinition definition, Generation generation, Object spec) {
+      StoredDefinition definition, Generation generation, Function<String, Object> specs) {
     Map<DefinitionName, Integer> inputs = new HashMap<>();
     for (GenerationInput input : generation.getInputsList()) {
       inputs.put(new DefinitionName(input.getKind(), input.getName()), input.getGeneration());
     }
+    ConnectionChange connection = generation.getConnection();
     return new RunnableGeneration(
         generation.getNumber(),
         new DefinitionName(definition.getKind(), definition.getName()),
-        spec,
+        specs.apply(generation.getYaml()),
         inputs,
         generation.getState(),
         generation.getFrozen(),
-        generation.getEpoch());
+        generation.getEpoch(),
+        new RunnableGeneration.Connection(
+            connection.getRevision(),
+            connection.getAddressRevision(),
+            Optional.of(connection.getPreviousYaml()).filter(yaml -> !yaml.isEmpty()).map(specs)));
   }
 }

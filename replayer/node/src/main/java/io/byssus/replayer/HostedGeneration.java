@@ -36,6 +36,7 @@ final class HostedGeneration {
   private final Backoff pauses = new Backoff(FIRST_PAUSE, LONGEST_PAUSE);
   private final PartRates rates = new PartRates();
   private final HourlyIncrease deadLetters = new HourlyIncrease();
+  private final int connectionRevision;
   private ReadGeneration read;
   private Optional<GenerationRun> run = Optional.empty();
   private Optional<GenerationRun> monitor = Optional.empty();
@@ -73,13 +74,19 @@ final class HostedGeneration {
 
   HostedGeneration(ReadGeneration read, Surroundings surroundings) {
     this.read = read;
+    this.connectionRevision = read.generation().connection().revision();
     this.surroundings = surroundings;
     this.lineage = surroundings.lineage().get();
   }
 
-  /** Takes note of a newer state. */
+  /**
+   * Takes note of a newer state. Other connection settings end it, so that its host restarts it.
+   */
   synchronized void follow(ReadGeneration newest) {
     read = newest;
+    if (!ended && newest.generation().connection().revision() != connectionRevision) {
+      end();
+    }
     run.ifPresent(running -> running.follow(newest.generation().state()));
   }
 
@@ -281,6 +288,13 @@ final class HostedGeneration {
     }
     try {
       running.map(GenerationRun::report).ifPresent(report::mergeFrom);
+      running
+          .filter(any -> connectionRevision != 0)
+          .ifPresent(
+              one ->
+                  report
+                      .setConnectionRevision(connectionRevision)
+                      .setConnectionCheck(one.connectionCheck()));
       report.setRecentDeadLetters(
           deadLetters.update(
               () -> running.map(GenerationRun::deadLetters).orElse(0L), System.nanoTime()));

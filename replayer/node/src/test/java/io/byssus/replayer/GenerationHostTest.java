@@ -78,6 +78,34 @@ class GenerationHostTest {
     followUntil(() -> family.running.contains(1) && report(1).getReady(), first, second);
   }
 
+  @Test
+  void newConnectionSettingsRestartAGenerationAndKeepItsData() {
+    ReadGeneration first = generation(1, GenerationState.SERVING);
+    followUntil(() -> family.running.contains(1), first);
+    var revised =
+        new ReadGeneration(
+            new RunnableGeneration(
+                1,
+                first.generation().definition(),
+                "new login",
+                Map.of(),
+                GenerationState.SERVING,
+                false,
+                0,
+                new RunnableGeneration.Connection(1, 0, Optional.of(""))),
+            Optional.of(family),
+            "");
+    family.broken.add(1);
+    followUntil(() -> family.running.isEmpty(), revised);
+    assertTrue(host.reports().stream().allMatch(report -> report.getConnectionRevision() == 0));
+    assertEquals(Set.of("1"), host.connectors().live(), "the connector keeps its offsets");
+    family.broken.clear();
+    followUntil(
+        () -> host.reports().stream().anyMatch(r -> r.getConnectionRevision() == 1), revised);
+    assertEquals(Set.of(1), family.running);
+    assertEquals(Map.of(), family.removals);
+  }
+
   private ReadGeneration frozen(int number, GenerationState state) {
     DefinitionName name = new DefinitionName("Connector", "jdbc");
     return new ReadGeneration(

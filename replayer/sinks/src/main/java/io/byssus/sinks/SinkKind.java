@@ -1,5 +1,6 @@
 package io.byssus.sinks;
 
+import io.byssus.definitions.ConnectionSettings;
 import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.Endpoints;
@@ -121,6 +122,23 @@ final class SinkKind implements DefinitionKind<SinkSpec> {
       return List.of(Endpoints.of(WebhookSpec.KEY, webhook.address()));
     }
     return List.of();
+  }
+
+  /** A target at another address lacks the rows, so only a login changes in place. */
+  @Override
+  public Optional<ConnectionSettings> connection(SinkSpec spec) {
+    if (spec.target() instanceof OpenSearch) {
+      return login(OPEN_SEARCH, "url", "user", "passwordFile", "certificateFile");
+    } else if (spec.target() instanceof Redis) {
+      return login("redis", "address", "user", "passwordFile", "tls");
+    } else if (spec.target() instanceof WebhookSpec) {
+      return login(WebhookSpec.KEY, "url", "secretFile", "certificateFile");
+    }
+    return Optional.empty();
+  }
+
+  private static Optional<ConnectionSettings> login(String block, String server, String... login) {
+    return Optional.of(new ConnectionSettings(block, List.of(login), List.of(), List.of(server)));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.byssus.tables;
 
+import io.byssus.definitions.ConnectionSettings;
 import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.Endpoints;
 import io.byssus.definitions.Needs;
@@ -15,6 +16,7 @@ import io.byssus.tables.origin.Origin;
 import io.byssus.tables.postgres.PostgresOrigin;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -179,6 +181,11 @@ public record ChangeSourceSpec(
         formats.put("streamsEndpoint", 4);
       }
       return formats;
+    }
+
+    @Override
+    public Optional<ConnectionSettings> connection(ChangeSourceSpec spec) {
+      return spec.origin().connection();
     }
 
     @Override

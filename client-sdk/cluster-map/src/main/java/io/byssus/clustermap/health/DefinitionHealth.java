@@ -32,6 +32,9 @@ public final class DefinitionHealth {
   /** The name of the part whose error names abandoned replication slots. */
   public static final String ABANDONED_PART = "abandoned slot";
 
+  /** The name of the part that the leader adds until replayers use new connection settings. */
+  public static final String RECONNECTING_PART = "connection";
+
   private static final int MAX_NAMED = 5;
 
   /** Notes with this state are named first, because they report a loss. */

@@ -4,7 +4,7 @@ package io.byssus.client.definitions;
 public enum DefinitionChange {
   /** There was none of this kind and name. */
   CREATED,
-  /** A new generation is built beside the one in use. */
+  /** A new generation is built, unless the change is {@link AppliedDefinition#inPlace}. */
   CHANGED,
   /** It means what it meant before. */
   UNCHANGED,

@@ -17,7 +17,7 @@ import java.util.Optional;
  * @param inputs the generations that it reads from
  * @param namespaces the namespaces that it writes, by the names under which they are served
  * @param parts what replayers report of it: of one definition that was asked for. A listing has
- *     only the part that {@link #stopReason} reads
+ *     only the parts that {@link #stopReason} and {@link #isReconnecting} read
  * @param frozen whether it never runs again, because the log was replaced or the cluster was
  *     restored from a backup. If it is {@code SERVING}, its results can still be read
  * @param author the principal that applied its text; empty if that happened without credentials
@@ -53,6 +53,17 @@ public record GenerationDescription(
             part -> part.nodeId().isEmpty() && part.part().equals(DefinitionHealth.STOPPED_PART))
         .map(PartDescription::error)
         .findFirst();
+  }
+
+  /**
+   * Whether its connection settings were changed, and replayers have not connected with them yet.
+   * If they lead to another database, a new generation is built instead.
+   */
+  public boolean isReconnecting() {
+    return parts.stream()
+        .anyMatch(
+            part ->
+                part.nodeId().isEmpty() && part.part().equals(DefinitionHealth.RECONNECTING_PART));
   }
 
   /** A generation that is not failing. */

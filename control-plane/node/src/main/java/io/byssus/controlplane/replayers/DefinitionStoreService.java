@@ -3,6 +3,7 @@ package io.byssus.controlplane.replayers;
 import io.byssus.clustermap.health.DefinitionHealth;
 import io.byssus.controlplane.leader.LeaderTerm;
 import io.byssus.controlplane.leader.Leadership;
+import io.byssus.controlplane.state.ConnectionRules;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.ControlPlaneStateMachine;
 import io.byssus.controlplane.state.DefinitionKey;
@@ -93,23 +94,45 @@ public final class DefinitionStoreService implements BindableService {
     StoreDefinitionsResponse.Builder response = StoreDefinitionsResponse.newBuilder();
     for (DefinitionText text : request.getDefinitionsList()) {
       DefinitionKey key = new DefinitionKey(text.getKind(), text.getName());
+      Optional<Generation> old = wanted(before, key);
+      Optional<Generation> next = wanted(after, key);
+      boolean kept = old.map(Generation::getNumber).equals(next.map(Generation::getNumber));
+      boolean inPlace = kept && !revision(old).equals(revision(next));
       response.addApplied(
           AppliedDefinition.newBuilder()
               .setDefinition(described(request.getValidateOnly() ? before : after, key))
-              .setChange(change(wanted(before, key), wanted(after, key))));
+              .setChange(old.isEmpty() ? DefinitionChange.CREATED : change(!kept || inPlace))
+              .setInPlace(inPlace));
     }
     return response.build();
   }
 
-  private static Optional<Integer> wanted(ControlPlaneState state, DefinitionKey key) {
-    return state.definitions().get(key).flatMap(Definitions::wanted).map(Generation::getNumber);
+  private static Optional<Generation> wanted(ControlPlaneState state, DefinitionKey key) {
+    return state.definitions().get(key).flatMap(Definitions::wanted);
   }
 
-  private static DefinitionChange change(Optional<Integer> before, Optional<Integer> after) {
-    if (before.isEmpty()) {
-      return DefinitionChange.CREATED;
+  private static Optional<Integer> revision(Optional<Generation> generation) {
+    return generation.map(present -> present.getConnection().getRevision());
+  }
+
+  private static DefinitionChange change(boolean changed) {
+    return changed ? DefinitionChange.CHANGED : DefinitionChange.UNCHANGED;
+  }
+
+  /** Marks the generations whose new connection settings are not in use yet. */
+  private static StoredDefinition withReconnections(StoredDefinition definition) {
+    StoredDefinition.Builder marked = definition.toBuilder();
+    for (Generation.Builder generation : marked.getGenerationsBuilderList()) {
+      if (ConnectionRules.isPending(generation.build())) {
+        generation
+            .addStatusBuilder()
+            .addPartsBuilder()
+            .setPart(DefinitionHealth.RECONNECTING_PART)
+            .setRunning(true)
+            .setProgress("connecting with the new settings");
+      }
     }
-    return before.equals(after) ? DefinitionChange.UNCHANGED : DefinitionChange.CHANGED;
+    return marked.build();
   }
 
   private static Definition described(ControlPlaneState state, DefinitionKey key) {
@@ -120,6 +143,7 @@ public final class DefinitionStoreService implements BindableService {
             state
                 .definitions()
                 .get(key)
+                .map(DefinitionStoreService::withReconnections)
                 .map(StoredDefinition::getGenerationsList)
                 .orElse(List.of()))
         .build();
@@ -165,7 +189,7 @@ public final class DefinitionStoreService implements BindableService {
             state.definitions().after(last(request.getPageToken())).stream()
                 .filter(d -> request.getKind().isEmpty() || d.getKind().equals(request.getKind()))
                 .filter(d -> request.getName().isEmpty() || d.getName().equals(request.getName()))
-                .map(d -> withProblems(d, work))
+                .map(d -> withReconnections(withProblems(d, work)))
                 .map(d -> request.getWithStatus() ? withStatus(state, d, reports) : d)
                 .iterator(),
             request.getPageSize() == 0 ? USUAL_PAGE : request.getPageSize(),
@@ -235,6 +259,10 @@ public final class DefinitionStoreService implements BindableService {
                         .setPart("names")
                         .setError(String.join("; ", obstacles))));
       }
+      GenerationPlanner.rebuildObstacle(state, generation.build(), reports)
+          .ifPresent(
+              why ->
+                  generation.addStatusBuilder().addPartsBuilder().setPart("rebuild").setError(why));
       addStatus(generation, reports.status(generation.getNumber()));
     }
     return whole.build();

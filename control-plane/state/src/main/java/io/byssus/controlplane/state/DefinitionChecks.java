@@ -2,6 +2,7 @@ package io.byssus.controlplane.state;
 
 import io.byssus.model.NamespaceNames;
 import io.byssus.proto.internal.v1.DefinitionText;
+import io.byssus.proto.internal.v1.Reconnection;
 import io.byssus.proto.internal.v1.ServeGenerationCommand;
 import io.byssus.proto.internal.v1.StoreDefinitionsCommand;
 import java.nio.charset.StandardCharsets;
@@ -44,6 +45,15 @@ final class DefinitionChecks {
       int yaml = text.getYaml().getBytes(StandardCharsets.UTF_8).length;
       checks.range(field + ".yaml bytes", yaml, 1, MAX_YAML_BYTES);
       bytes += yaml;
+      checks.range(
+          field + ".reconnections",
+          text.getReconnectionsCount(),
+          0,
+          DefinitionDraft.MAX_GENERATIONS);
+      for (Reconnection change : text.getReconnectionsList()) {
+        checks.range(
+            field + ".reconnections.yaml bytes", change.getYamlBytes().size(), 1, MAX_YAML_BYTES);
+      }
       checks.range(field + ".inputs", text.getInputsCount(), 0, MAX_INPUTS);
       checks.require(
           text.getInputsList().stream().map(DefinitionKey::of).distinct().count()

@@ -70,6 +70,7 @@ final class DefinitionDraft {
     Set<String> texts = new HashSet<>(Set.of(text.getYaml()));
     wanted(key)
         .filter(generation -> generation.getNumber() == text.getSameAs())
+        .filter(generation -> generation.getConnection().getRevision() == text.getSameAsRevision())
         .ifPresent(generation -> texts.add(generation.getYaml()));
     Predicate<Generation> same =
         generation ->
@@ -108,6 +109,13 @@ final class DefinitionDraft {
     giveUp(key, generation -> generation.getState() == GenerationState.BUILDING);
     Generation.Builder next = next(text, inputs);
     add(key, next.setEpoch(next.getNumber()));
+  }
+
+  /** Starts a successor with a generation's text and inputs. What was being built is given up. */
+  void renew(DefinitionKey key, Generation model) {
+    giveUp(key, generation -> generation.getState() == GenerationState.BUILDING);
+    DefinitionText text = DefinitionRules.text(key, model);
+    add(key, next(text, model.getInputsList()).setEpoch(model.getEpoch()));
   }
 
   private boolean isFrozen(GenerationInput input) {
@@ -155,8 +163,8 @@ final class DefinitionDraft {
     }
   }
 
-  private void checkSize(DefinitionKey key) {
-    if (entries.get(key).getSerializedSize() > MAX_DEFINITION_BYTES) {
+  void checkSize(DefinitionKey key) {
+    if (entries.containsKey(key) && entries.get(key).getSerializedSize() > MAX_DEFINITION_BYTES) {
       throw ByssusException.invalid(
           "definitions",
           "in this request would make "

@@ -50,10 +50,11 @@ final class DefinitionRules {
     DefinitionChecks.check(command);
     RequestChecks.initialised(state.image());
     DefinitionDraft draft = new DefinitionDraft(state.definitions(), nowMs, command.getKeepMs());
-    Map<DefinitionKey, DefinitionText> given = new HashMap<>();
+    Map<DefinitionKey, DefinitionText> given = new TreeMap<>();
     command
         .getDefinitionsList()
         .forEach(text -> given.put(new DefinitionKey(text.getKind(), text.getName()), text));
+    given.forEach((key, text) -> ConnectionRules.reconnect(draft, key, text));
     build(state.definitions(), draft, given, key -> false);
     if (draft.entries().size() > MAX_DEFINITIONS) {
       throw ByssusException.invalid(
@@ -123,7 +124,7 @@ final class DefinitionRules {
     return texts;
   }
 
-  private static DefinitionText text(DefinitionKey key, Generation generation) {
+  static DefinitionText text(DefinitionKey key, Generation generation) {
     return DefinitionText.newBuilder()
         .setKind(key.kind())
         .setName(key.name())

@@ -51,7 +51,12 @@ public final class GenerationPlanner {
     List<ControlCommand> plan = new ArrayList<>();
     for (StoredDefinition definition : state.definitions().all()) {
       for (Generation generation : definition.getGenerationsList()) {
-        next(state, DefinitionKey.of(definition), generation, nowMs, reports).ifPresent(plan::add);
+        ConnectionRules.due(generation, reports)
+            .filter(settle -> ConnectionRules.hasEffect(state, settle))
+            .map(settle -> settle.toBuilder().setKeepMs(keep.toMillis()))
+            .map(settle -> ControlCommand.newBuilder().setSettleConnection(settle).build())
+            .or(() -> next(state, DefinitionKey.of(definition), generation, nowMs, reports))
+            .ifPresent(plan::add);
       }
     }
     return plan;
@@ -90,6 +95,13 @@ public final class GenerationPlanner {
                   ForgetGenerationCommand.newBuilder().setGeneration(number)));
       case GENERATION_STATE_UNSPECIFIED, UNRECOGNIZED -> Optional.empty();
     };
+  }
+
+  /** Why a generation whose new address leads to another database is not rebuilt yet. */
+  public static Optional<String> rebuildObstacle(
+      ControlPlaneState state, Generation generation, GenerationReports reports) {
+    return ConnectionRules.due(generation, reports)
+        .flatMap(settle -> ConnectionRules.refusal(state, settle));
   }
 
   private static Optional<ControlCommand> when(boolean due, ControlCommand.Builder command) {

@@ -36,6 +36,11 @@ public final class GenerationReports {
                             .add(new Reported(nodeId, report))));
   }
 
+  /** Whether every replayer that is up has reported, and works by the present definitions. */
+  boolean isComplete() {
+    return complete;
+  }
+
   /** Whether a generation is built: a lasting fact, so that one replayer's word is enough. */
   boolean ready(int generation) {
     return of(generation).stream().anyMatch(reported -> reported.report.getReady());

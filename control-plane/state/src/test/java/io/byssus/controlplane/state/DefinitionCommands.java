@@ -24,9 +24,14 @@ final class DefinitionCommands {
   }
 
   static ControlCommand raise() {
+    return raise(2);
+  }
+
+  static ControlCommand raise(int format) {
     return at(
         1,
-        ControlCommand.newBuilder().setRaiseFormat(RaiseFormatCommand.newBuilder().setFormat(2)));
+        ControlCommand.newBuilder()
+            .setRaiseFormat(RaiseFormatCommand.newBuilder().setFormat(format)));
   }
 
   /** A definition that reads from others, each written "Kind name". */

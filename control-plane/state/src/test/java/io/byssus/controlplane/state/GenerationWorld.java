@@ -1,10 +1,12 @@
 package io.byssus.controlplane.state;
 
 import io.byssus.model.ErrorCode;
+import io.byssus.model.Formats;
 import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.proto.definitions.v1.GenerationInput;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.definitions.v1.PartStatus;
+import io.byssus.proto.internal.v1.ConnectionCheck;
 import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.proto.internal.v1.DefinitionText;
 import io.byssus.proto.internal.v1.GenerationReport;
@@ -23,7 +25,8 @@ import java.util.TreeMap;
 /**
  * A random schedule around the rules: somebody applies, rolls back and deletes three definitions of
  * which one reads from the other; two replayers that know the definitions of some time ago build
- * them; a leader plans by what they last reported, and its plans are carried out late.
+ * them; a leader plans by what they last reported, and its plans are carried out late. The source
+ * also gets new addresses; see {@link ModelConnections}.
  */
 final class GenerationWorld {
   private static final DefinitionKey SOURCE = new DefinitionKey("Source", "db");
@@ -34,7 +37,8 @@ final class GenerationWorld {
   private static final int MOST_EVENTS = 12;
 
   private final SplittableRandom random;
-  private final boolean hasty;
+  private final Flaw flaw;
+  private final ModelConnections connections;
   private final LiveState live = LiveState.ready(1, 1, 1);
   private final GenerationPlanner planner =
       new GenerationPlanner(Duration.ofMillis(DefinitionCommands.KEEP_MS));
@@ -69,15 +73,20 @@ final class GenerationWorld {
     }
   }
 
-  /**
-   * A world.
-   *
-   * @param hasty whether the leader forgets a generation as soon as one replayer has removed it
-   */
-  GenerationWorld(long seed, boolean hasty) {
+  /** The rule that is switched off. */
+  enum Flaw {
+    NONE,
+    /** The leader forgets a generation as soon as one replayer has removed it. */
+    HASTY_LEADER,
+    TRUSTS_NEW_ADDRESS,
+    TRUSTS_OUTDATED_ADDRESS
+  }
+
+  GenerationWorld(long seed, Flaw flaw) {
     this.random = new SplittableRandom(seed);
-    this.hasty = hasty;
-    live.granted(DefinitionCommands.raise());
+    this.flaw = flaw;
+    this.connections = new ModelConnections(flaw);
+    live.granted(DefinitionCommands.raise(Formats.RECONNECTIONS));
   }
 
   void run() {
@@ -101,20 +110,42 @@ final class GenerationWorld {
 
   private void command() {
     DefinitionKey key = CHAIN.get(random.nextInt(3));
-    String text = "text " + random.nextInt(3);
-    switch (random.nextInt(8)) {
+    String text = "text " + random.nextInt(3) + (key.equals(SOURCE) ? address() : "");
+    switch (random.nextInt(10)) {
       case 0 -> {
         if (take(DefinitionCommands.remove(now, key.kind(), key.name()))) {
           wanted.remove(key);
         }
       }
       case 1, 2 -> revert(key);
+      case 3, 4 -> reconnect();
       default -> {
         if (take(DefinitionCommands.store(now, text(key, text)))) {
           wanted.put(key, text);
         }
       }
     }
+  }
+
+  private String address() {
+    return ModelConnections.address(wanted.getOrDefault(SOURCE, "@0"));
+  }
+
+  private void reconnect() {
+    if (!wanted.containsKey(SOURCE)) {
+      return;
+    }
+    String address = "@" + random.nextInt(4);
+    String yaml = wanted.get(SOURCE).replace(address(), address);
+    StoredDefinition source = live.state().definitions().get(SOURCE).orElseThrow();
+    DefinitionText text =
+        text(SOURCE, yaml).toBuilder()
+            .addAllReconnections(ModelConnections.move(source, address(), address))
+            .build();
+    int last = live.state().definitions().lastGeneration();
+    check(take(DefinitionCommands.store(now, text)), "a new address is refused");
+    check(live.state().definitions().lastGeneration() == last, "a new address causes a rebuild");
+    wanted.put(SOURCE, yaml);
   }
 
   private void revert(DefinitionKey key) {
@@ -234,6 +265,9 @@ final class GenerationWorld {
     if (left.add(number) && live.image().namespace(namespace(number)).isEmpty()) {
       live.granted(Commands.namespace(namespace(number)));
     }
+    if (generation.getInputsCount() == 0 && !connections.resumes(generation, isRunning(number))) {
+      return;
+    }
     int end =
         generation.getInputsList().stream()
             .mapToInt(input -> offsets.getOrDefault(input.getGeneration(), 0))
@@ -245,6 +279,11 @@ final class GenerationWorld {
     if (offset == events) {
       caughtUp.add(number);
     }
+  }
+
+  private boolean isRunning(int number) {
+    return live.state().definitions().generation(number).stream()
+        .anyMatch(owned -> Definitions.runs(owned.generation()));
   }
 
   private void remove(int number) {
@@ -262,6 +301,8 @@ final class GenerationWorld {
         GenerationReport.Builder report = GenerationReport.newBuilder().setGeneration(number);
         if (Definitions.runs(generation)) {
           report
+              .setConnectionRevision(generation.getConnection().getRevision())
+              .setConnectionCheck(connections.check(generation))
               .setReady(caughtUp.contains(number))
               .putNamespaces(definition.getName(), namespace(number))
               .addParts(
@@ -282,7 +323,7 @@ final class GenerationWorld {
         heard.size() == replayers.size()
             && heardRevisions.values().stream()
                 .allMatch(revision -> revision == live.state().definitions().revision());
-    if (hasty) {
+    if (flaw == Flaw.HASTY_LEADER) {
       reports.remove("r2");
       complete = true;
     }
@@ -329,10 +370,23 @@ final class GenerationWorld {
         present.add(generation.getNumber());
         boolean needed = generation == serves || isRead(generation.getNumber());
         check(needed, "nobody needs " + generation);
-        check(offsets.get(generation.getNumber()) == events, generation + " does not run on");
+        if (!isHeld(generation)) {
+          check(!ConnectionRules.isPending(generation), generation + " is never confirmed");
+          check(offsets.get(generation.getNumber()) == events, generation + " does not run on");
+        }
       }
     }
     check(left.equals(present), "something is left of " + left + ", there are " + present);
+  }
+
+  /** Whether a generation is, or reads from, a replaced one that has no address of its database. */
+  private boolean isHeld(Generation generation) {
+    Definitions all = live.state().definitions();
+    return (generation.getState() == GenerationState.KEPT
+            && connections.check(generation) == ConnectionCheck.CONNECTION_CHECK_OTHER_DATABASE)
+        || generation.getInputsList().stream()
+            .anyMatch(
+                input -> isHeld(all.generation(input.getGeneration()).orElseThrow().generation()));
   }
 
   private boolean isRead(int number) {

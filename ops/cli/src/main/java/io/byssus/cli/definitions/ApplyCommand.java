@@ -32,7 +32,8 @@ import picocli.CommandLine.Option;
       "Applies definitions, which declare where data comes from and where it is written.",
       "If any definition is invalid, none is applied. Unchanged definitions are left as they are. A"
           + " changed definition gets a new generation (a new build of its results). The current"
-          + " generation keeps serving reads until the new one is ready."
+          + " generation keeps serving reads until the new one is ready. A new login, or a new"
+          + " address of the same database, causes no rebuild."
     },
     footer = {
       "",
@@ -61,9 +62,10 @@ public final class ApplyCommand extends Subcommand {
       converter = DurationConverter.class,
       description =
           "Wait for at most TIME (default: ${FALLBACK-VALUE}) until the results of all definitions"
-              + " can be read, and show progress. Exit code 4 on timeout; the build continues. Exit"
-              + " code 2 if a definition cannot be built, such as a view that does not fit the"
-              + " schema of its tables. Exit code 6 if a frozen definition was changed.")
+              + " can be read and new connection settings are in use, and show progress. Exit code"
+              + " 4 on timeout; the build continues. Exit code 2 if a definition cannot be built,"
+              + " such as a view that does not fit the schema of its tables. Exit code 6 if a"
+              + " frozen definition was changed.")
   private Duration patience;
 
   @Override
@@ -140,6 +142,11 @@ public final class ApplyCommand extends Subcommand {
   }
 
   private String sentence(AppliedDefinition applied) {
+    if (applied.inPlace()) {
+      return name(applied)
+          + (dryRun ? " would reconnect" : " is changed, and reconnects")
+          + " without a rebuild";
+    }
     return name(applied)
         + switch (applied.change()) {
           case CREATED -> dryRun ? " would be created" : " is created";

@@ -19,6 +19,7 @@ final class DefinitionJson {
     object.put("kind", applied.definition().kind());
     object.put("name", applied.definition().name());
     object.put("change", applied.change().name());
+    object.put("in_place", applied.inPlace());
     applied
         .definition()
         .current()

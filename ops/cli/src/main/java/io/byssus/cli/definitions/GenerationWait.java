@@ -50,10 +50,12 @@ public final class GenerationWait {
   private static final class Awaited {
     final String kind;
     final String name;
-    final Optional<Integer> generation;
+    final Optional<String> yaml;
+    Optional<Integer> generation;
+    boolean reconnecting;
 
     /** Generations are numbered across the cluster, so the number of an only one would confuse. */
-    final boolean first;
+    boolean first;
 
     long heardAt;
     long toldAt;
@@ -62,10 +64,16 @@ public final class GenerationWait {
     Awaited(DefinitionDescription applied, long now) {
       kind = applied.kind();
       name = applied.name();
-      generation = number(applied);
-      first = applied.generations().size() == 1;
+      yaml = applied.current().map(GenerationDescription::yaml);
+      follow(applied);
       heardAt = now;
       toldAt = now - PAUSE_NANOS;
+    }
+
+    void follow(DefinitionDescription definition) {
+      generation = number(definition);
+      first = definition.generations().size() == 1;
+      reconnecting = definition.current().filter(GenerationDescription::isReconnecting).isPresent();
     }
 
     @Override
@@ -81,11 +89,14 @@ public final class GenerationWait {
     long end = begin + patience.toNanos();
     List<Awaited> waiting = new ArrayList<>();
     applied.forEach(each -> waiting.add(new Awaited(each, nanos.getAsLong())));
+    // A new address that leads to another database rebuilds the source and its dependents.
+    boolean mayRebuild = waiting.stream().anyMatch(each -> each.reconnecting);
     var poll = new StatusPoll(err);
     var interval = new PollInterval(POLL_INTERVAL, nanos);
     int exit = ExitCodes.OK;
     while (true) {
-      for (Awaited each : List.copyOf(waiting)) {
+      List<Awaited> reconnecting = waiting.stream().filter(each -> each.reconnecting).toList();
+      for (Awaited each : reconnecting.isEmpty() ? List.copyOf(waiting) : reconnecting) {
         Optional<DefinitionDescription> status =
             poll.call(() -> definitions.get(each.kind, each.name));
         if (status.isEmpty()) {
@@ -93,6 +104,9 @@ public final class GenerationWait {
           break;
         }
         DefinitionDescription now = status.get();
+        if (mayRebuild) {
+          follow(each, now);
+        }
         if (!number(now).equals(each.generation)) {
           err.println(
               each
@@ -135,14 +149,30 @@ public final class GenerationWait {
             each ->
                 err.println(
                     each
-                        + " is not serving yet, and --wait has timed out; the build continues, and"
-                        + " 'byssus describe "
+                        + (reconnecting.isEmpty()
+                            ? " is not serving yet, and --wait has timed out; the build continues,"
+                            : " waits for new connection settings, and --wait has timed out;"
+                                + " replayers keep trying them,")
+                        + " and 'byssus describe "
                         + each
                         + "' shows the progress"));
         return ExitCodes.UNAVAILABLE;
       }
       Await.pause(interval.next());
     }
+  }
+
+  /** Follows a definition to a generation that was built for the same text. */
+  private void follow(Awaited awaited, DefinitionDescription now) {
+    boolean rebuilt = !number(now).equals(awaited.generation);
+    if (rebuilt && !now.current().map(GenerationDescription::yaml).equals(awaited.yaml)) {
+      return;
+    }
+    if (rebuilt && awaited.reconnecting) {
+      err.println(
+          awaited + " is rebuilt, because capture cannot continue in the database at its address");
+    }
+    awaited.follow(now);
   }
 
   private static Optional<String> takeOverReason(DefinitionDescription definition) {
@@ -166,7 +196,7 @@ public final class GenerationWait {
         .map(warning -> "warning: " + awaited + ": " + warning)
         .filter(warned::add)
         .forEach(err::println);
-    if (generation.state() == GenerationState.SERVING) {
+    if (generation.state() == GenerationState.SERVING && !generation.isReconnecting()) {
       if (generation.parts().stream().anyMatch(part -> !part.error().isEmpty())) {
         err.println(
             "warning: %1$s has errors, which 'byssus describe %1$s' lists: %2$s"

@@ -39,6 +39,19 @@ public interface Database {
    */
   Optional<String> obstacle(Map<String, ?> offset);
 
+  /**
+   * Returns why the database at a new address cannot be the one from which an offset was stored.
+   * Without the history that led to the offset, it could be any copy of that database.
+   */
+  default Optional<String> difference(Map<String, ?> offset) {
+    return obstacle(offset);
+  }
+
+  /** Whether a table is left out for this reason only because the user lacks a privilege. */
+  default boolean isDenial(String obstacle) {
+    return false;
+  }
+
   /** Creates a stream that is not started yet. */
   ChangeStream stream();
 

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.kafka.connect.errors.ConnectException;
 import software.amazon.awssdk.core.exception.SdkException;
 
 /** The DynamoDB tables of a change source. */
@@ -102,6 +103,28 @@ public final class DynamoDbDatabase implements Database {
   @Override
   public Optional<String> obstacle(Map<String, ?> offset) {
     return Optional.empty();
+  }
+
+  /** The ARN of a stream contains its account, its table and the time of its creation. */
+  @Override
+  public Optional<String> difference(Map<String, ?> offset) {
+    Map<String, StreamProgress> stored = DynamoDbStream.progress(offset);
+    try (var clients = settings.connect(true)) {
+      for (Map.Entry<String, StreamProgress> table : stored.entrySet()) {
+        String arn = table.getValue().arn();
+        if (clients
+            .describe(table.getKey())
+            .filter(t -> arn.equals(t.latestStreamArn()))
+            .isPresent()) {
+          return Optional.empty();
+        }
+      }
+    } catch (SdkException e) {
+      throw new ConnectException(DynamoDbClients.text(e));
+    }
+    return stored.isEmpty()
+        ? Optional.empty()
+        : Optional.of("none of its tables has a stream that was captured");
   }
 
   @Override

@@ -72,14 +72,21 @@ final class DynamoDbStream implements ChangeStream {
     starting = stored == null;
     check.leftOut().keySet().forEach(table -> follow(table.table(), null, true));
     if (!starting) {
-      stored.forEach(
-          (key, value) -> {
-            if (key.startsWith(TABLE)) {
-              follow(key.substring(TABLE.length()), StreamProgress.decode((String) value), true);
-            }
-          });
+      progress(stored).forEach((table, progress) -> follow(table, progress, true));
     }
     check.tables().values().forEach(table -> follow(table.table(), null, true));
+  }
+
+  /** The progress of each table in a stored offset. */
+  static Map<String, StreamProgress> progress(Map<String, ?> offset) {
+    Map<String, StreamProgress> tables = new LinkedHashMap<>();
+    offset.forEach(
+        (key, value) -> {
+          if (key.startsWith(TABLE)) {
+            tables.put(key.substring(TABLE.length()), StreamProgress.decode((String) value));
+          }
+        });
+    return tables;
   }
 
   private void follow(String name, StreamProgress progress, boolean exists) {

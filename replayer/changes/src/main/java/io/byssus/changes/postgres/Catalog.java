@@ -28,6 +28,9 @@ import java.util.function.Predicate;
 final class Catalog {
   static final String HIDDEN_KEY = "remove it from 'leaveOutColumns' and 'maskColumns'";
 
+  static final String ROW_SECURITY =
+      "row-level security hides rows from the capture user; give that user BYPASSRLS";
+
   private static final String NO_KEY =
       DatabaseCheck.NO_KEY
           + ", or set REPLICA IDENTITY FULL if it has a unique index of NOT NULL columns";
@@ -309,7 +312,7 @@ final class Catalog {
       return "it is unlogged, or has an unlogged partition; execute ALTER TABLE ... SET LOGGED";
     }
     if (row.getBoolean("filtered")) {
-      return "row-level security hides rows from the capture user; give that user BYPASSRLS";
+      return ROW_SECURITY;
     }
     return null;
   }

@@ -18,6 +18,8 @@ record ExistingPublication(String name) {
   static final String USE_NEW =
       "set 'publication' to a new name such as cdc, and execute " + create("cdc");
 
+  static final String UNREADABLE = "the capture user may not read it";
+
   private static final String MISSING_OPERATIONS =
       """
       SELECT concat_ws(', ', CASE WHEN NOT pubinsert THEN 'insert' END,
@@ -55,7 +57,8 @@ record ExistingPublication(String name) {
     String sql = Session.identifier(table);
     String again = "%s DROP TABLE ONLY %s, and add the table again".formatted(alter(), sql);
     if (!row.getBoolean("readable")) {
-      return "the capture user may not read it; execute GRANT USAGE ON SCHEMA %1$s TO %3$s; GRANT SELECT ON %2$s TO %3$s"
+      return (UNREADABLE
+              + "; execute GRANT USAGE ON SCHEMA %1$s TO %3$s; GRANT SELECT ON %2$s TO %3$s")
           .formatted(Session.identifier(table.database()), sql, row.getString("role"));
     }
     if (row.getString("published") == null) {

@@ -133,6 +133,12 @@ public final class PostgresDatabase implements Database {
   }
 
   @Override
+  public boolean isDenial(String obstacle) {
+    return obstacle.equals(Catalog.ROW_SECURITY)
+        || obstacle.startsWith(ExistingPublication.UNREADABLE);
+  }
+
+  @Override
   public ChangeStream stream() {
     return new PostgresStream(settings, captured, obstacles);
   }

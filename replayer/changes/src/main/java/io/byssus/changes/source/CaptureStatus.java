@@ -4,6 +4,7 @@ import com.google.common.collect.Lists;
 import io.byssus.changes.database.DatabaseCheck;
 import io.byssus.clustermap.health.SkippedChanges;
 import io.byssus.proto.definitions.v1.PartStatus;
+import io.byssus.proto.internal.v1.ConnectionCheck;
 import io.byssus.tables.TableName;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -53,6 +54,7 @@ final class CaptureStatus {
   private volatile String progress = STARTING;
   private volatile boolean complete;
   private volatile String stall = "";
+  private volatile Map<Integer, ConnectionCheck> connection = Map.of();
   private volatile long lagMillis;
   private volatile long capturedAtMillis;
   private volatile long madeAtMillis;
@@ -125,6 +127,16 @@ final class CaptureStatus {
   /** Sets or clears the reason why capture makes no progress. */
   void stalled(Optional<String> reason) {
     stall = reason.orElse("");
+  }
+
+  /** Sets the result of checking the connection settings of a revision. */
+  void connection(int revision, ConnectionCheck check) {
+    connection = Map.of(revision, check);
+  }
+
+  /** The result for a revision; unspecified if the task runs with another one. */
+  ConnectionCheck connection(int revision) {
+    return connection.getOrDefault(revision, ConnectionCheck.CONNECTION_CHECK_UNSPECIFIED);
   }
 
   void progress(String now) {

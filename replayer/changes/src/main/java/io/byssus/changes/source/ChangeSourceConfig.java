@@ -11,6 +11,7 @@ import io.byssus.changes.dynamodb.DynamoDbSettings;
 import io.byssus.changes.namespace.NamespaceDatabase;
 import io.byssus.changes.postgres.PostgresDatabase;
 import io.byssus.changes.postgres.PostgresSettings;
+import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
@@ -33,6 +34,11 @@ public final class ChangeSourceConfig {
   static final String TOPICS = "byssus.topics";
   static final String PARTITIONS = "byssus.partitions";
   static final String SNAPSHOT_RATE = "byssus.snapshot.rows.per.second";
+
+  /** See {@link RunnableGeneration.Connection}. Both are absent before the first change. */
+  static final String CONNECTION_REVISION = "byssus.connection.revision";
+
+  static final String ADDRESS_REVISION = "byssus.address.revision";
 
   /** Only tests set this, so that small tables have several chunks. */
   static final String CHUNK_ROWS = "byssus.snapshot.chunk.rows";
@@ -98,6 +104,17 @@ public final class ChangeSourceConfig {
     if (!tag.isEmpty()) {
       config.put(ChangeStream.CLUSTER_TAG, tag);
       BinlogSettings.tagServerId(config, tag);
+    }
+    return config;
+  }
+
+  /** Adds the revisions of connection settings that were changed in place. */
+  static Map<String, String> revised(
+      Map<String, String> original, RunnableGeneration.Connection connection) {
+    Map<String, String> config = new HashMap<>(original);
+    if (connection.revision() > 0) {
+      config.put(CONNECTION_REVISION, String.valueOf(connection.revision()));
+      config.put(ADDRESS_REVISION, String.valueOf(connection.addressRevision()));
     }
     return config;
   }

@@ -71,6 +71,7 @@ public final class ChangeSourceTask extends SourceTask {
   private MissedChanges missed;
   private TableEvents tables;
   private WithheldTables withheld;
+  private ConnectionGuard guard;
   private Map<String, ?> stream;
   private Map<String, ?> position;
   private Map<String, ?> previousPosition = Map.of(SNAPSHOT, true);
@@ -119,6 +120,7 @@ public final class ChangeSourceTask extends SourceTask {
     probes = new ProbeReader(clients.consumer(names.probes(), kafka), topics.probes());
     var history = new ColumnHistoryTopic(clients, kafka, names);
     withheld = new WithheldTables(server, stream, context.offsetStorageReader(), topics, history);
+    guard = new ConnectionGuard(config, server, context, status, System::nanoTime);
     capture(Optional.empty());
   }
 
@@ -133,8 +135,9 @@ public final class ChangeSourceTask extends SourceTask {
     Clock clock = Clock.systemUTC();
     missed = new MissedChanges(stream, stored, context.offsetStorageReader(), out, status, clock);
     // Restarts of a failed task would back off for up to two minutes.
-    status.stalled(database.unreachable());
-    postponed = stored != null && database.unreachable().isPresent();
+    var delay = database.unreachable().or(() -> guard.objection(database, stored, topics::tables));
+    status.stalled(delay);
+    postponed = stored != null && delay.isPresent();
     if (postponed) {
       return;
     }
@@ -243,6 +246,7 @@ public final class ChangeSourceTask extends SourceTask {
       responder
           .poll(probes.poll(cuts::request), taken)
           .forEach(one -> out.respond(one, at(position), records));
+      guard.save(out, records);
     }
     withheld.save(records);
     TopicRecords.extend(stream, missed.fields(progress.fields()), records);
@@ -306,6 +310,7 @@ public final class ChangeSourceTask extends SourceTask {
     }
     if (changes != null) {
       changes.committed();
+      guard.committed();
     }
   }
 

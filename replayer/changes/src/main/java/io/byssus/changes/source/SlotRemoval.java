@@ -13,6 +13,8 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.apache.kafka.common.KafkaException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,11 +48,21 @@ public final class SlotRemoval {
     // A source creates this topic before its slot. One with a wrong address has neither.
     boolean ranHere = !ownership.isInherited(number) && topics.contains(names.positions());
     try {
-      var spec = (ChangeSourceSpec) generation.spec();
-      var database =
-          new PostgresDatabase(
-              ChangeSourceConfig.tagged(
-                  ChangeSourceConfig.of(names, spec, context.kafka(), context.secrets()), tag));
+      Function<Object, PostgresDatabase> open =
+          spec ->
+              new PostgresDatabase(
+                  ChangeSourceConfig.tagged(
+                      ChangeSourceConfig.of(
+                          names, (ChangeSourceSpec) spec, context.kafka(), context.secrets()),
+                      tag));
+      // The slot stays at the previous address if the new one was wrong.
+      PostgresDatabase database =
+          generation
+              .connection()
+              .previousSpec()
+              .filter(previous -> !hasSlot(open, generation.spec()) && hasSlot(open, previous))
+              .map(open)
+              .orElseGet(() -> open.apply(generation.spec()));
       if (owner == Owner.THIS_CLUSTER || ranHere || !database.hasSlot()) {
         database.remove();
         return;
@@ -74,6 +86,16 @@ public final class SlotRemoval {
                 + " earlier release restored this one; if no cluster uses it, execute SELECT"
                 + " pg_drop_replication_slot('%1$s')")
             .formatted(slot));
+  }
+
+  /** False if that is unknown; the removal then reports the failure of the current settings. */
+  private static boolean hasSlot(Function<Object, PostgresDatabase> open, Object spec) {
+    try {
+      return open.apply(spec).hasSlot();
+    } catch (KafkaException e) {
+      log.warn("Failed to look for the replication slot of a change source: {}", e.getMessage());
+      return false;
+    }
   }
 
   private boolean hasTimedOut(int generation) {

@@ -6,6 +6,7 @@ import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.proto.definitions.v1.PartStatus;
+import io.byssus.proto.internal.v1.ConnectionCheck;
 import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeSourceSpec;
@@ -26,10 +27,12 @@ public final class SourceRun implements GenerationRun {
   private final Function<String, ReplayerContext.ConnectorStatus> status;
   private final ClusterClients.Registration client;
   private final Optional<GenerationRun> slot;
+  private final int connectionRevision;
 
   private SourceRun(
       Map<String, String> connector, RunnableGeneration generation, ReplayerContext context) {
     this.connector = connector;
+    this.connectionRevision = generation.connection().revision();
     this.status = context.connectorStatus();
     this.client = ClusterClients.register(connector, context.client());
     this.slot = monitor(generation, context);
@@ -51,6 +54,7 @@ public final class SourceRun implements GenerationRun {
         ChangeSourceConfig.of(
             context.clusterName(), name, generation.number(), spec, context.kafka());
     String tag = context.ownership().get().tag(generation.number());
+    connector = ChangeSourceConfig.revised(connector, generation.connection());
     return new SourceRun(ChangeSourceConfig.tagged(connector, tag), generation, context);
   }
 
@@ -101,6 +105,14 @@ public final class SourceRun implements GenerationRun {
     }
     slot.ifPresent(monitor -> report.mergeFrom(monitor.report()));
     return report.build();
+  }
+
+  @Override
+  public ConnectionCheck connectionCheck() {
+    return CaptureStatus.of(connector.get(ChangeSourceConfig.TOPICS))
+        .filter(here -> status.apply(CONNECTOR).running())
+        .map(here -> here.connection(connectionRevision))
+        .orElse(ConnectionCheck.CONNECTION_CHECK_UNSPECIFIED);
   }
 
   /** The connector ends once no replayer names it any more. */

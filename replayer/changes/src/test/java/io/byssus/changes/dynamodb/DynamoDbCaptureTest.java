@@ -1,6 +1,7 @@
 package io.byssus.changes.dynamodb;
 
 import static io.byssus.changes.dynamodb.DynamoDbCapture.FAST;
+import static io.byssus.proto.internal.v1.ConnectionCheck.CONNECTION_CHECK_PASSED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -93,6 +94,21 @@ class DynamoDbCaptureTest {
     source.untilAsserted(() -> assertEquals(600, source.changes.size()));
     assertEquals(table.changes(), seen);
     assertEquals(1, source.snapshots("ordered"));
+  }
+
+  @Test
+  void aNewAddressContinuesOnlyWithTheSameStreams() throws Exception {
+    load();
+    try (FakeDynamoDb other = FakeDynamoDb.start()) {
+      other.createTable("unrelated", "id:N");
+      source.capture.reconnect(true, Map.of("dynamodb.endpoint", other.endpoint()));
+      put(2, "b");
+      source.until(() -> source.errors().contains("none of its tables has a stream"));
+    }
+    source.capture.reconnect(true, Map.of("dynamodb.endpoint", server.endpoint()));
+    awaitValues("a", "b");
+    assertEquals(CONNECTION_CHECK_PASSED, source.capture.connectionCheck());
+    assertEquals(1, source.snapshots("items"));
   }
 
   @Test

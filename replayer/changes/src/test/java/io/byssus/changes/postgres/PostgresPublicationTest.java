@@ -124,6 +124,26 @@ class PostgresPublicationTest {
   }
 
   @Test
+  void aNewLoginThatMayNotReadATableWaitsInsteadOfEmptyingIt() throws Exception {
+    server.execute(
+        "CREATE SCHEMA narrower",
+        "CREATE TABLE narrower.a (id int PRIMARY KEY); INSERT INTO narrower.a VALUES (1)",
+        "CREATE PUBLICATION narrower FOR TABLE narrower.a");
+    server.administer("CREATE ROLE narrower LOGIN REPLICATION");
+    try (var mirrors = readOnly("narrower", "narrower").awaitReady()) {
+      mirrors.capture.reconnect(false, Map.of("postgresql.user", "narrower"));
+      server.execute("INSERT INTO narrower.a VALUES (2)");
+      mirrors.until(
+          () -> assertContains(mirrors.error("capture"), "new login can read narrower.a"));
+      assertEquals(1, mirrors.rows("narrower.a").size());
+      server.execute(
+          "GRANT USAGE ON SCHEMA narrower TO narrower", "GRANT SELECT ON narrower.a TO narrower");
+      mirrors.untilEquals(List.of("c{\"id\":2}"), () -> mirrors.changes("narrower.a"));
+      assertEquals(1, mirrors.snapshots("narrower.a"));
+    }
+  }
+
+  @Test
   void aMissingPublicationOrOperationStopsCaptureUntilItIsCorrected() throws Exception {
     server.execute(
         "CREATE SCHEMA operations",

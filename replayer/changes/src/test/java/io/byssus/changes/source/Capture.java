@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.common.util.concurrent.Futures;
 import io.byssus.changes.database.ChangeStream;
 import io.byssus.clustermap.health.SkippedChanges;
+import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.mariadb.DatabaseServer;
 import io.byssus.mariadb.EmbeddedMariaDb;
 import io.byssus.proto.definitions.v1.PartStatus;
+import io.byssus.proto.internal.v1.ConnectionCheck;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.tables.ChangeSourceSpec;
@@ -67,6 +69,8 @@ public final class Capture implements AutoCloseable {
   private final KafkaProducer<byte[], byte[]> producer;
   private final List<Written> written = new ArrayList<>();
   private ChangeSourceTask task;
+  private int revision;
+  private int addressRevision;
 
   /** Receives each cut. */
   public Consumer<Cut> onCut = cut -> {};
@@ -149,6 +153,23 @@ public final class Capture implements AutoCloseable {
   /** The configuration of the next task; may be changed. */
   public Map<String, String> config() {
     return config;
+  }
+
+  /** Stops the task, and gives the next one changed connection settings, as a replayer does. */
+  public void reconnect(boolean newAddress, Map<String, String> settings) {
+    stopTask();
+    config.putAll(settings);
+    revision++;
+    addressRevision = newAddress ? revision : addressRevision;
+    var connection = new RunnableGeneration.Connection(revision, addressRevision, Optional.empty());
+    config.putAll(ChangeSourceConfig.revised(config, connection));
+  }
+
+  /** What the running task reports of its connection settings. */
+  public ConnectionCheck connectionCheck() {
+    return CaptureStatus.of(config.get(ChangeSourceConfig.TOPICS))
+        .map(status -> status.connection(revision))
+        .orElse(ConnectionCheck.CONNECTION_CHECK_UNSPECIFIED);
   }
 
   /** Polls until a record fits; starts a task if none runs. Returns all records so far. */

@@ -1,5 +1,7 @@
 package io.byssus.changes.source;
 
+import static io.byssus.proto.internal.v1.ConnectionCheck.CONNECTION_CHECK_OTHER_DATABASE;
+import static io.byssus.proto.internal.v1.ConnectionCheck.CONNECTION_CHECK_PASSED;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -18,6 +20,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -73,6 +76,39 @@ class ReplacedServerTest {
       capture.stopTask();
       replica.execute(insert(9));
       table.awaitEqual(replica);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aNewAddressContinuesOnlyInTheSameDatabase(Engine engine) throws Exception {
+    try (DatabaseServer primary = start(engine, "primary", 0, 1, true);
+        DatabaseServer replica = start(engine, "replica", 0, 2, true);
+        Capture capture = capture(primary)) {
+      replicate(engine, primary, replica, true);
+      MirroredTable table = createTable(primary, capture);
+      awaitRow(replica, 1);
+      replica.execute("STOP REPLICA");
+      primary.execute(insert(2));
+      table.awaitEqual(primary);
+
+      // Without the last captured transaction, the replica could be any copy.
+      capture.reconnect(true, Map.of("database.port", String.valueOf(replica.port())));
+      primary.execute(insert(3));
+      await()
+          .atMost(ConnectionGuard.CATCH_UP_TIMEOUT.multipliedBy(6))
+          .pollInSameThread()
+          .until(
+              () ->
+                  table.poll().isEmpty()
+                      && capture.connectionCheck() == CONNECTION_CHECK_OTHER_DATABASE);
+      assertTrue(status(capture).contains("apply the previous ones"), status(capture));
+
+      replica.execute("START REPLICA");
+      table.awaitEqual(primary);
+      assertEquals(CONNECTION_CHECK_PASSED, capture.connectionCheck());
+      assertEquals(1, table.snapshots());
+      assertTrue(table.inserts().contains("{\"id\":3}"), table.inserts()::toString);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.byssus.definitions.family;
 
 import io.byssus.proto.definitions.v1.GenerationState;
+import io.byssus.proto.internal.v1.ConnectionCheck;
 import io.byssus.proto.internal.v1.GenerationReport;
 import java.util.Map;
 
@@ -21,6 +22,14 @@ public interface GenerationRun extends AutoCloseable {
    * How it goes; the generation's number is filled in. Asked with every heartbeat, never blocks.
    */
   GenerationReport report();
+
+  /**
+   * The result of connecting with the settings with which this run was started. By default, the
+   * start itself is the check. Never blocks.
+   */
+  default ConnectionCheck connectionCheck() {
+    return ConnectionCheck.CONNECTION_CHECK_PASSED;
+  }
 
   /** The number of dead letters that this run has written. */
   default long deadLetters() {

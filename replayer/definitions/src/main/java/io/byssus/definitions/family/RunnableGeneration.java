@@ -3,6 +3,7 @@ package io.byssus.definitions.family;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.proto.definitions.v1.GenerationState;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * A generation that is to run.
@@ -15,6 +16,7 @@ import java.util.Map;
  * @param frozen whether it never runs again; it is then only passed to {@link Family#remove}
  * @param epoch changes when a frozen definition is rebuilt. Generations with different epochs must
  *     not share topics
+ * @param connection the changes of its connection settings
  */
 public record RunnableGeneration(
     int number,
@@ -23,8 +25,38 @@ public record RunnableGeneration(
     Map<DefinitionName, Integer> inputs,
     GenerationState state,
     boolean frozen,
-    int epoch) {
+    int epoch,
+    Connection connection) {
+  /**
+   * The changes of a generation's connection settings. Each one restarts the generation's run.
+   *
+   * @param revision increases with each change; 0 before the first
+   * @param addressRevision the last revision that may lead to another database; 0 if there is none
+   * @param previousSpec the spec before the changes that are not confirmed yet
+   */
+  public record Connection(int revision, int addressRevision, Optional<Object> previousSpec) {}
+
   public RunnableGeneration {
     inputs = Map.copyOf(inputs);
+  }
+
+  /** A generation whose connection settings have never changed. */
+  public RunnableGeneration(
+      int number,
+      DefinitionName definition,
+      Object spec,
+      Map<DefinitionName, Integer> inputs,
+      GenerationState state,
+      boolean frozen,
+      int epoch) {
+    this(
+        number,
+        definition,
+        spec,
+        inputs,
+        state,
+        frozen,
+        epoch,
+        new Connection(0, 0, Optional.empty()));
   }
 }

@@ -1,6 +1,7 @@
 package io.byssus.replayer.connect;
 
 import io.byssus.clustermap.Backoff;
+import io.byssus.replayer.connect.ConnectorPlanner.Put;
 import io.byssus.replayer.connect.ConnectorPlanner.Restart;
 import io.byssus.replayer.connect.ConnectorPlanner.Step;
 import io.byssus.runtime.secrets.Secrets;
@@ -43,6 +44,7 @@ final class ConnectorKeeper {
     private long notBefore;
     private long calmSince;
     private String refusal = "";
+    private Map<String, String> configuration = Map.of();
   }
 
   /** Begins the steps that are due; returns at once. */
@@ -50,7 +52,7 @@ final class ConnectorKeeper {
     Map<String, Map<String, String>> present = worker.connectors();
     for (Step step : ConnectorPlanner.plan(wanted, present, worker.failed(present.keySet()))) {
       Upkeep upkeep = connectors.computeIfAbsent(step.connector(), name -> upkeep());
-      if (begins(upkeep)) {
+      if (begins(step, upkeep)) {
         begin(worker, step, upkeep);
       }
     }
@@ -74,9 +76,17 @@ final class ConnectorKeeper {
     return upkeep;
   }
 
-  private boolean begins(Upkeep upkeep) {
+  private boolean begins(Step step, Upkeep upkeep) {
     synchronized (upkeep) {
       upkeep.calmSince = nanoTime.getAsLong();
+      // A new configuration may be the fix, so it does not wait for the pause after the failures.
+      if (!upkeep.underWay
+          && step instanceof Put put
+          && !put.configuration().equals(upkeep.configuration)) {
+        upkeep.configuration = put.configuration();
+        upkeep.notBefore = upkeep.calmSince;
+        upkeep.pauses.reset();
+      }
       if (upkeep.underWay || upkeep.calmSince - upkeep.notBefore < 0) {
         return false;
       }

@@ -1,5 +1,6 @@
 package io.byssus.tables.dynamodb;
 
+import io.byssus.definitions.ConnectionSettings;
 import io.byssus.definitions.Endpoints;
 import io.byssus.definitions.Needs;
 import io.byssus.proto.definitions.v1.Endpoint;
@@ -8,6 +9,7 @@ import io.byssus.tables.origin.Catalog;
 import io.byssus.tables.origin.Origin;
 import io.byssus.tables.origin.SecretFile;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -91,6 +93,22 @@ public record DynamoDbOrigin(
   @Override
   public Catalog catalog(UnaryOperator<String> secrets) {
     return new DynamoDbCatalog(this, secrets);
+  }
+
+  /** The credentials select the AWS account, so they are part of the address. */
+  @Override
+  public Optional<ConnectionSettings> connection() {
+    return Optional.of(
+        new ConnectionSettings(
+            DATABASE,
+            List.of(),
+            List.of(
+                "endpoint",
+                "streamsEndpoint",
+                "accessKeyIdFile",
+                "secretAccessKeyFile",
+                "defaultCredentials"),
+            List.of("region")));
   }
 
   @Override

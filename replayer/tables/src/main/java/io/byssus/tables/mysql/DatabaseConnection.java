@@ -1,5 +1,6 @@
 package io.byssus.tables.mysql;
 
+import io.byssus.definitions.ConnectionSettings;
 import io.byssus.definitions.Endpoints;
 import io.byssus.definitions.Needs;
 import io.byssus.model.Permission;
@@ -107,6 +108,16 @@ public record DatabaseConnection(
   @Override
   public Catalog catalog(UnaryOperator<String> secrets) throws IOException {
     return new MySqlCatalog(SqlCatalog.call(() -> connect(secrets)));
+  }
+
+  @Override
+  public Optional<ConnectionSettings> connection() {
+    return Optional.of(
+        new ConnectionSettings(
+            engine.name().toLowerCase(Locale.ROOT),
+            List.of("user", "passwordFile", "tls"),
+            List.of("address"),
+            List.of()));
   }
 
   @Override

@@ -1,9 +1,11 @@
 package io.byssus.tables.origin;
 
+import io.byssus.definitions.ConnectionSettings;
 import io.byssus.definitions.Needs;
 import io.byssus.proto.definitions.v1.Endpoint;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /** The system that a change source reads. Each block of a {@code ChangeSource} has one record. */
@@ -21,6 +23,11 @@ public interface Origin {
    * @throws IOException if the system is unreachable or rejects the credentials
    */
   Catalog catalog(UnaryOperator<String> secrets) throws IOException;
+
+  /** See {@link io.byssus.definitions.DefinitionKind#connection}. */
+  default Optional<ConnectionSettings> connection() {
+    return Optional.empty();
+  }
 
   /** See {@link io.byssus.definitions.DefinitionKind#refusals}. */
   default List<String> refusals() {

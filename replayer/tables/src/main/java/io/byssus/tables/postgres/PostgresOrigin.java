@@ -1,5 +1,6 @@
 package io.byssus.tables.postgres;
 
+import io.byssus.definitions.ConnectionSettings;
 import io.byssus.definitions.Endpoints;
 import io.byssus.definitions.Needs;
 import io.byssus.proto.definitions.v1.Endpoint;
@@ -19,6 +20,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
@@ -110,6 +112,16 @@ public record PostgresOrigin(
   @Override
   public Catalog catalog(UnaryOperator<String> secrets) throws IOException {
     return new PostgresCatalog(SqlCatalog.call(() -> connect(secrets)));
+  }
+
+  @Override
+  public Optional<ConnectionSettings> connection() {
+    return Optional.of(
+        new ConnectionSettings(
+            "postgresql",
+            List.of("user", "passwordFile", "tls"),
+            List.of("address"),
+            List.of("database")));
   }
 
   @Override

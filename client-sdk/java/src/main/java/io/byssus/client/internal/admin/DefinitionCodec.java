@@ -29,7 +29,8 @@ public final class DefinitionCodec {
     return new AppliedDefinition(
         definition(applied.getDefinition()),
         change(applied.getChange()),
-        applied.getWarningsList());
+        applied.getWarningsList(),
+        applied.getInPlace());
   }
 
   private static DefinitionChange change(io.byssus.proto.definitions.v1.DefinitionChange change) {
