@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /** An OpenSearch, asked over HTTP; connects when it is first used. Thread-safe. */
@@ -22,7 +23,7 @@ final class OpenSearchServer {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
   private final String url;
-  private final Optional<String> login;
+  private final Supplier<Optional<String>> login;
   private final HttpClient http;
 
   /** What it answers: a status of HTTP, and a JSON object. */
@@ -38,11 +39,13 @@ final class OpenSearchServer {
    */
   OpenSearchServer(SinkSpec.OpenSearch spec, UnaryOperator<String> secrets) {
     this.url = spec.url();
+    // Each request reads the file, whose content may have changed.
     this.login =
-        spec.user()
-            .map(user -> user + ":" + secrets.apply(spec.passwordFile().orElseThrow()))
-            .map(text -> text.getBytes(StandardCharsets.UTF_8))
-            .map(text -> "Basic " + Base64.getEncoder().encodeToString(text));
+        () ->
+            spec.user()
+                .map(user -> user + ":" + secrets.apply(spec.passwordFile().orElseThrow()))
+                .map(text -> text.getBytes(StandardCharsets.UTF_8))
+                .map(text -> "Basic " + Base64.getEncoder().encodeToString(text));
     HttpClient.Builder builder =
         HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_LIMIT);
     spec.certificateFile()
@@ -80,7 +83,7 @@ final class OpenSearchServer {
                 json.length == 0
                     ? HttpRequest.BodyPublishers.noBody()
                     : HttpRequest.BodyPublishers.ofByteArray(json));
-    login.ifPresent(header -> request.header("Authorization", header));
+    login.get().ifPresent(header -> request.header("Authorization", header));
     return HttpCalls.send(http, request.build(), HttpResponse.BodyHandlers.ofByteArray(), LIMIT)
         .handle(
             (answer, failure) -> {

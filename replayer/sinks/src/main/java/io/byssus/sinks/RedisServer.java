@@ -18,6 +18,7 @@ import org.slf4j.LoggerFactory;
 import redis.clients.jedis.ConnectionFactory;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.DefaultJedisSocketFactory;
+import redis.clients.jedis.DefaultRedisCredentials;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.JedisClientConfig;
 import redis.clients.jedis.JedisCluster;
@@ -53,8 +54,12 @@ final class RedisServer implements CacheInvalidation.Cache {
             .socketTimeoutMillis(TIMEOUT_MILLIS)
             .clientName("byssus-sink-" + sink);
     spec.user().ifPresent(builder::user);
-    spec.passwordFile().map(secrets).ifPresent(builder::password);
     if (spec.passwordFile().isPresent()) {
+      // Each new connection reads the file, whose content may have changed.
+      builder.credentialsProvider(
+          () ->
+              new DefaultRedisCredentials(
+                  spec.user().orElse(null), secrets.apply(spec.passwordFile().get())));
       builder.hostAndPortMapper(node -> logFirstLogin(node, sink));
     }
     if (spec.tls().isPresent()) {
@@ -123,6 +128,15 @@ final class RedisServer implements CacheInvalidation.Cache {
       throw failure(
           e, isFromCluster(e) ? "; Redis Cluster is supported only with mode: invalidate" : "");
     }
+  }
+
+  /** Connects and logs in, without a command that the user may lack the permission for. */
+  void login() {
+    call(
+        pooled -> {
+          pooled.getPool().getResource().close();
+          return null;
+        });
   }
 
   @Override

@@ -90,10 +90,16 @@ public final class SinkRun implements GenerationRun {
     copy = input.copy().map(plan -> TrackerRun.start(plan, context));
   }
 
-  /** Starts it. Only a restored cluster contacts the target first. */
+  /** Starts it. Only a restored cluster, or a sink with a new login, contacts the target first. */
   public static SinkRun start(RunnableGeneration generation, ReplayerContext context) {
     SharedTargets.requireWritable(
         (SinkSpec) generation.spec(), SinkNames.of(generation, context), context);
+    if (generation.connection().previousSpec().isPresent()) {
+      TargetLogin.check(
+          ((SinkSpec) generation.spec()).target(),
+          context.secrets(),
+          generation.definition().name());
+    }
     SinkRun run = new SinkRun(generation, context);
     run.sink.start();
     run.repairs.ifPresent(ResultRepairLoop::start);

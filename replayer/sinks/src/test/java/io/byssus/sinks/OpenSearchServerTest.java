@@ -1,5 +1,6 @@
 package io.byssus.sinks;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,11 +13,13 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -52,6 +55,41 @@ final class OpenSearchServerTest {
         new SinkNames("test", "search", 1),
         ownership,
         () -> new OpenSearchTarget(server, 1, () -> ownership, day, table -> "search", false));
+  }
+
+  @Test
+  void aNewPasswordInTheFileIsUsedWithoutARestart() throws IOException {
+    String valid = "Basic " + Base64.getEncoder().encodeToString("ada:new".getBytes(UTF_8));
+    HttpServer server =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext(
+        "/",
+        exchange -> {
+          boolean known = valid.equals(exchange.getRequestHeaders().getFirst("Authorization"));
+          exchange.sendResponseHeaders(known ? 403 : 401, 2);
+          exchange.getResponseBody().write("{}".getBytes(UTF_8));
+          exchange.close();
+        });
+    server.start();
+    try {
+      var spec =
+          new SinkSpec.OpenSearch(
+              "http://127.0.0.1:" + server.getAddress().getPort(),
+              Optional.of("ada"),
+              Optional.of("file"),
+              Optional.empty(),
+              "",
+              Duration.ofDays(1));
+      var password = new AtomicReference<>("old");
+      var search = new OpenSearchServer(spec, file -> password.get());
+      assertEquals(401, search.ask("GET", "/", Map.of(), 401).status());
+      assertThrows(CompletionException.class, () -> TargetLogin.check(spec, file -> "old", "s"));
+      password.set("new");
+      assertEquals(403, search.ask("GET", "/", Map.of(), 403).status());
+      TargetLogin.check(spec, file -> "new", "s");
+    } finally {
+      server.stop(0);
+    }
   }
 
   @Test

@@ -9,15 +9,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.byssus.databases.RedisProcess;
 import io.byssus.definitions.family.Ownership;
+import io.byssus.runtime.config.HostPort;
 import io.byssus.tables.KeyExpression;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableRecord;
 import io.byssus.testkit.Program;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assertions;
@@ -26,9 +29,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import redis.clients.jedis.Jedis;
 import redis.clients.jedis.JedisPooled;
 
-/** Several clusters of the same name write to one Redis. */
+/** Who may write to one Redis: several clusters of the same name, and a changed login. */
 @Tag("slow")
 class RedisOwnershipTest {
   private static final TablePartition PARTITION = new TablePartition(TABLE, 0, 1, false, false);
@@ -47,6 +51,32 @@ class RedisOwnershipTest {
     if (server != null) {
       direct.close();
       server.close();
+    }
+  }
+
+  @Test
+  void aNewPasswordInTheFileIsUsedWithoutARestart() {
+    try (var admin = new Jedis("127.0.0.1", server.port())) {
+      var spec =
+          new SinkSpec.Redis(
+              new HostPort("127.0.0.1", server.port()),
+              Optional.of("sink"),
+              Optional.of("file"),
+              "key.id",
+              SinkSpec.RedisMode.INVALIDATE,
+              Duration.ofSeconds(1),
+              Optional.empty());
+      var password = new AtomicReference<>("old");
+      admin.aclSetUser("sink", "on", ">new", "~*", "+del", "+client");
+      admin.set("row", "stale");
+      try (var sink = new RedisServer(spec, file -> password.get(), "orders")) {
+        assertThrows(IllegalStateException.class, () -> sink.delete(List.of("row")));
+        assertThrows(IllegalStateException.class, () -> TargetLogin.check(spec, f -> "old", "s"));
+        password.set("new");
+        sink.delete(List.of("row"));
+        TargetLogin.check(spec, file -> "new", "s");
+      }
+      assertEquals(0, admin.dbSize());
     }
   }
 
