@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.byssus.clustermap.health.SkippedChanges;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.junit.jupiter.api.Test;
 
@@ -25,6 +26,15 @@ class StoredWarningsTest {
                 + " the source stopped. This warning ends a week after that period"),
         warnings.shown(end - 1));
     assertEquals(List.of(), warnings.shown(end));
+  }
+
+  @Test
+  void aSuccessorCanReadAWarningBack() {
+    for (long fromMs : List.of(0L, 1_000L)) {
+      var skipped = new SkippedChanges(fromMs, 2_000, "a cause: a detail. A remedy");
+      assertEquals(skipped, SkippedChanges.parse(skipped.warning()).orElseThrow());
+    }
+    assertEquals(Optional.empty(), SkippedChanges.parse("another warning"));
   }
 
   @Test

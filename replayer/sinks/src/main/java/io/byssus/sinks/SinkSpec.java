@@ -74,6 +74,14 @@ public record SinkSpec(DefinitionName from, List<String> tables, Target target, 
     return Optional.of(from).filter(TableInput::isDerived).map(TableInput::derived);
   }
 
+  /** Only for a webhook, which names exactly one table. */
+  @Override
+  public List<TableInput> inputTables() {
+    return List.of(
+        derived()
+            .orElseGet(() -> TableInput.captured(from.name(), TableName.parse(tables.get(0)))));
+  }
+
   @Override
   public Optional<String> whyNoTable() {
     return target instanceof WebhookSpec webhook && webhook.store()

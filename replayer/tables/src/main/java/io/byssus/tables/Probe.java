@@ -18,6 +18,12 @@ import org.slf4j.LoggerFactory;
  *     not yet durable
  */
 public record Probe(String id, List<Table> tables, boolean passive) {
+  /** Begins the {@link Response#heldBy} of a source that is catching up. */
+  public static final String BEHIND = "it has not read the database's log";
+
+  /** Begins the {@link Response#heldBy} of a source that is taking a snapshot. */
+  public static final String REREADING = "it must read rows";
+
   private static final Logger log = LoggerFactory.getLogger(Probe.class);
 
   public Probe {

@@ -2,6 +2,9 @@ package io.byssus.clustermap.health;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * A period whose changes a definition may have skipped. If a part reports its {@link #warning},
@@ -16,10 +19,25 @@ public record SkippedChanges(long fromMs, long toMs, String reason) {
   public static final Duration LIFETIME = Duration.ofDays(7);
 
   private static final String PREFIX = "changes may have been skipped ";
+  private static final Pattern WARNING =
+      Pattern.compile(
+          PREFIX + "(?:between (\\S+) and|before) (\\S+): (.*)\\. This warning ends .*");
 
   /** Whether a part's warning is a {@link #warning}. */
   public static boolean isWarning(String warning) {
     return warning.startsWith(PREFIX);
+  }
+
+  /** Reads a {@link #warning}; empty for any other text. */
+  public static Optional<SkippedChanges> parse(String warning) {
+    return Optional.of(WARNING.matcher(warning))
+        .filter(Matcher::matches)
+        .map(
+            parts ->
+                new SkippedChanges(
+                    parts.group(1) == null ? 0 : Instant.parse(parts.group(1)).toEpochMilli(),
+                    Instant.parse(parts.group(2)).toEpochMilli(),
+                    parts.group(3)));
   }
 
   /** Whether the warning is still shown. */

@@ -59,8 +59,8 @@ record StopReason(Cause cause, String detail) {
           // A task reports this while it waits for its stored offsets.
           case "capture" -> !part.getProgress().equals("starting") || part.getRecords() > 0;
           case "queue" -> !part.getProgress().contains("ready to take over");
-          // These parts of a sink only hold warnings.
-          case "offsets", "dead letters" -> false;
+          // These parts only hold warnings.
+          case "offsets", "dead letters", "previous generation" -> false;
           default -> true;
         };
   }

@@ -145,7 +145,7 @@ final class ProbeResponder {
   private Optional<String> advance(Pending one) {
     List<TableName> tables = one.probe.tables().stream().map(Probe.Table::name).toList();
     if (!one.reached) {
-      return Optional.of("it has not read the database's log up to " + one.end.positions().get(0));
+      return Optional.of(Probe.BEHIND + " up to " + one.end.positions().get(0));
     }
     Optional<TableName> leftOut = tables.stream().filter(status::isLeftOut).findFirst();
     if (leftOut.isPresent()) {
@@ -192,6 +192,6 @@ final class ProbeResponder {
     return tables.stream()
         .filter(waits)
         .findFirst()
-        .map(table -> "it must read rows of the table " + table + " again");
+        .map(table -> Probe.REREADING + " of the table " + table + " again");
   }
 }

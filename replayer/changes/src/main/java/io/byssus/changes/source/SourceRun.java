@@ -5,6 +5,7 @@ import io.byssus.changes.postgres.SlotMonitor;
 import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.internal.v1.ConnectionCheck;
 import io.byssus.proto.internal.v1.GenerationReport;
@@ -14,6 +15,7 @@ import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.postgres.PostgresOrigin;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
@@ -28,6 +30,7 @@ public final class SourceRun implements GenerationRun {
   private final ClusterClients.Registration client;
   private final Optional<GenerationRun> slot;
   private final int connectionRevision;
+  private final PredecessorCheck predecessor;
 
   private SourceRun(
       Map<String, String> connector, RunnableGeneration generation, ReplayerContext context) {
@@ -36,6 +39,11 @@ public final class SourceRun implements GenerationRun {
     this.status = context.connectorStatus();
     this.client = ClusterClients.register(connector, context.client());
     this.slot = monitor(generation, context);
+    ChangeTopics names = topics(generation, context);
+    String topics = connector.get(ChangeSourceConfig.TOPICS);
+    BooleanSupplier loaded =
+        () -> CaptureStatus.of(topics).filter(CaptureStatus::isComplete).isPresent();
+    this.predecessor = new PredecessorCheck(generation, names, loaded, context);
   }
 
   /** Starts to monitor the generation's replication slot, if its origin has one. */
@@ -92,17 +100,27 @@ public final class SourceRun implements GenerationRun {
   }
 
   @Override
+  public void follow(GenerationState state) {
+    predecessor.follow(state);
+  }
+
+  @Override
   public GenerationReport report() {
     GenerationReport.Builder report = GenerationReport.newBuilder();
     ReplayerContext.ConnectorStatus now = status.apply(CONNECTOR);
     CaptureStatus.of(connector.get(ChangeSourceConfig.TOPICS))
-        .ifPresent(here -> report.addAllParts(here.parts()).setReady(here.isComplete()));
+        .ifPresent(
+            here ->
+                report
+                    .addAllParts(here.parts())
+                    .setReady(here.isComplete() && predecessor.hasPassed()));
     if (!now.running() && !now.error().isEmpty()) {
       report.clearParts();
       report.addParts(PartStatus.newBuilder().setPart(CONNECTOR).setError(now.error()));
     } else if (!now.error().isEmpty()) {
       report.addParts(PartStatus.newBuilder().setPart("connector").setError(now.error()));
     }
+    predecessor.part().ifPresent(report::addParts);
     slot.ifPresent(monitor -> report.mergeFrom(monitor.report()));
     return report.build();
   }
@@ -118,6 +136,7 @@ public final class SourceRun implements GenerationRun {
   /** The connector ends once no replayer names it any more. */
   @Override
   public void close() {
+    predecessor.close();
     client.close();
     slot.ifPresent(GenerationRun::close);
   }

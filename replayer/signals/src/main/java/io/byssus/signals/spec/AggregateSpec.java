@@ -79,6 +79,11 @@ public record AggregateSpec(
     return over.isEmpty();
   }
 
+  @Override
+  public Reproduced reproduced() {
+    return isOverTable() ? Reproduced.ROWS : Reproduced.NOTHING;
+  }
+
   /** What ends the field names of each window; over a table, one empty text. */
   public List<String> suffixes() {
     return isOverTable() ? List.of("") : over.stream().map(one -> "_" + one.name()).toList();

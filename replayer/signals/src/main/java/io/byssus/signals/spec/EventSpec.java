@@ -76,6 +76,11 @@ public sealed interface EventSpec extends ReadsTopics, DerivedTable
     return needs;
   }
 
+  @Override
+  default List<TableInput> inputTables() {
+    return sources().stream().flatMap(source -> source.input().stream()).toList();
+  }
+
   /** The sources that set 'from'. */
   default List<TableSource> tables() {
     return sources().stream().flatMap(source -> source.table().stream()).toList();

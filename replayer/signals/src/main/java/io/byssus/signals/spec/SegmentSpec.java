@@ -47,6 +47,12 @@ public record SegmentSpec(
     return tables().stream().anyMatch(table -> table.condition().isPresent());
   }
 
+  /** A membership starts at the snapshot that finds its row. */
+  @Override
+  public Reproduced reproduced() {
+    return followsRows() ? Reproduced.KEYS : Reproduced.NOTHING;
+  }
+
   /** The table holds the current members, which are deleted when they leave. */
   @Override
   public Optional<Duration> rowAge() {

@@ -20,7 +20,18 @@ public record Change(
     boolean snapshot,
     ByteString body,
     long offset,
-    long timeMs) {
+    long timeMs,
+    Position position) {
+  /**
+   * Orders the changes of a row across generations. Each number is 0 if it is unknown.
+   *
+   * @param input increases with the offset of the input record that caused the change
+   * @param log increases with the commit's position in the log of a SQL database
+   */
+  public record Position(long input, long log) {
+    public static final Position UNKNOWN = new Position(0, 0);
+  }
+
   /** What happened to the row. */
   public enum Type {
     CREATED,
@@ -35,7 +46,12 @@ public record Change(
   /** A change of the row with this Kafka key. */
   public Change(
       ByteString key, Type type, boolean snapshot, ByteString body, long offset, long timeMs) {
-    this(key, rowOf(key), type, snapshot, body, offset, timeMs);
+    this(key, rowOf(key), type, snapshot, body, offset, timeMs, Position.UNKNOWN);
+  }
+
+  /** This change with a position. */
+  public Change at(Position known) {
+    return new Change(key, row, type, snapshot, body, offset, timeMs, known);
   }
 
   /** The {@link RowKey} of a Kafka key as text. An invalid key stands for itself. */

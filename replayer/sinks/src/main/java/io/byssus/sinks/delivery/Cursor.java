@@ -1,5 +1,7 @@
 package io.byssus.sinks.delivery;
 
+import io.byssus.sinks.delivery.Alignment.Comparison;
+import io.byssus.sinks.delivery.Alignment.Order;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -14,7 +16,8 @@ import java.util.stream.Collectors;
  * @param offset all earlier changes are finished
  * @param replayed the offset of the first unfinished request to replay a dead letter
  * @param readTo with {@code store}: results of the changes before this offset may be committed
- * @param loaded with {@code store}: whether every row of the first load has its result
+ * @param loaded with {@code store}: whether every row of the first load has its result. Otherwise:
+ *     whether another generation finished the handover of all rows, possibly at another URL
  */
 public record Cursor(
     int generation,
@@ -44,12 +47,13 @@ public record Cursor(
       long newRecent,
       long oldEnd,
       long newStart,
-      boolean allRows) {}
+      boolean allRows,
+      Alignment alignment) {}
 
   /** The first cursor of a notifying sink, whose first load ends at an offset. */
   public static Cursor notifying(int generation, long loadEnd, boolean replay, long nowMs) {
     return new Cursor(generation, 0, 0, 0, 0, false, Optional.empty())
-        .handingOver(generation, 0, loadEnd, 0, loadEnd, replay, nowMs);
+        .handingOver(generation, 0, loadEnd, 0, loadEnd, replay, Alignment.none(0, loadEnd), nowMs);
   }
 
   /** The first cursor of a generation that stores responses. */
@@ -65,16 +69,20 @@ public record Cursor(
       long oldEnd,
       long newStart,
       boolean allRows,
+      Alignment alignment,
       long nowMs) {
     long next = Math.max(nowMs * 1_000, base + oldEnd + BASE_MARGIN);
-    var plan = new Handover(target, next, oldRecent, newRecent, oldEnd, newStart, allRows);
+    var plan =
+        new Handover(target, next, oldRecent, newRecent, oldEnd, newStart, allRows, alignment);
     return new Cursor(generation, base, offset, replayed, readTo, loaded, Optional.of(plan));
   }
 
-  Cursor handedOver() {
+  /** The cursor after a generation's sender has finished the handover. */
+  Cursor handedOver(int sender) {
     Handover plan = handover.orElseThrow();
+    boolean diverted = plan.allRows() && plan.target() != sender;
     return new Cursor(
-        plan.target(), plan.base(), plan.newStart(), replayed, 0, false, Optional.empty());
+        plan.target(), plan.base(), plan.newStart(), replayed, 0, diverted, Optional.empty());
   }
 
   Cursor at(long next) {
@@ -98,7 +106,8 @@ public record Cursor(
     return generation == number || handover.filter(plan -> plan.target() == number).isPresent();
   }
 
-  /** The stored form: numbers separated by commas. */
+  /** The stored form: numbers separated by commas. Release 4 lacks and ignores the last four. */
+  @SuppressWarnings("EnumOrdinal") // The enums state that their order is stored.
   public String encode() {
     List<Number> all =
         new ArrayList<>(
@@ -113,17 +122,28 @@ public record Cursor(
                     h.newRecent(),
                     h.oldEnd(),
                     h.newStart(),
-                    h.allRows() ? 1 : 0)));
+                    h.allRows() ? 1 : 0,
+                    h.alignment().oldSince(),
+                    h.alignment().newSince(),
+                    h.alignment().order().ordinal(),
+                    h.alignment().comparison().ordinal())));
     return all.stream().map(Number::toString).collect(Collectors.joining(","));
   }
 
   /** Reads {@link #encode}. */
   public static Cursor decode(String text) {
     long[] n = Arrays.stream(text.split(",", -1)).mapToLong(Long::parseLong).toArray();
-    Optional<Handover> plan =
-        n.length == 6
-            ? Optional.empty()
-            : Optional.of(new Handover((int) n[6], n[7], n[8], n[9], n[10], n[11], n[12] == 1));
+    Optional<Handover> plan = n.length == 6 ? Optional.empty() : Optional.of(handover(n));
     return new Cursor((int) n[0], n[1], n[2], n[3], n[4], n[5] == 1, plan);
+  }
+
+  @SuppressWarnings("EnumOrdinal")
+  private static Handover handover(long[] n) {
+    Alignment alignment =
+        n.length == 13
+            ? Alignment.none(n[10], n[11])
+            : new Alignment(
+                n[13], n[14], Order.values()[(int) n[15]], Comparison.values()[(int) n[16]]);
+    return new Handover((int) n[6], n[7], n[8], n[9], n[10], n[11], n[12] == 1, alignment);
   }
 }

@@ -112,7 +112,8 @@ final class PartitionReader {
 
   private Pass follow() {
     Optional<Handover> plan = cursor.handover();
-    if (plan.isEmpty() && cursor.generation() != settings.generation()) {
+    boolean diverted = cursor.loaded() && !settings.store();
+    if (plan.isEmpty() && (cursor.generation() != settings.generation() || diverted)) {
       return Pass.NONE;
     }
     if (plan.isEmpty() && hasReplays()) {
@@ -131,26 +132,44 @@ final class PartitionReader {
         this::reconcile);
   }
 
+  /** Sends the changes that the old output lacks, and then the last state of each selected row. */
   private Pass reconcile() {
+    Cursor after = cursor.handedOver(settings.generation());
+    var difference = new OutputDifference(cursor.generation(), cursor.handover().get(), indexes);
+    return difference.find(
+        change -> output.accept(delivery(after, change, Condition.UNLESS_DELIVERED), cursor),
+        () -> sendLastStates(difference, after));
+  }
+
+  private Pass sendLastStates(OutputDifference difference, Cursor after) {
     Handover plan = cursor.handover().orElseThrow();
-    Cursor after = cursor.handedOver();
     return new LatestRows(
-            recent(plan.target(), plan.newRecent(), plan.newStart(), plan.allRows()),
-            List.of(recent(cursor.generation(), plan.oldRecent(), plan.oldEnd(), plan.allRows())),
+            recent(plan.target(), plan.newRecent(), plan.newStart(), difference),
+            List.of(recent(cursor.generation(), plan.oldRecent(), plan.oldEnd(), difference)),
             Set.of(),
             indexes.open(),
             after.base() / 1_000,
             (change, recent) -> {
               Condition condition = recent ? Condition.UNLESS_DELIVERED : Condition.IF_DIFFERENT;
-              output.accept(delivery(after, change, condition), cursor);
+              if (!difference.wasFound(change)) {
+                output.accept(delivery(after, change, condition), cursor);
+              }
             },
-            () -> continueAt(after))
+            () -> {
+              difference.close();
+              return continueAt(after);
+            })
         .begin();
   }
 
-  private static Range recent(int generation, long from, long to, boolean all) {
+  private Range recent(int generation, long from, long to, OutputDifference difference) {
+    boolean all = cursor.handover().orElseThrow().allRows();
     return new Range(
-        generation, all ? 0 : from, to, it -> !it.snapshot() && it.offset() >= from, all);
+        generation,
+        all || difference.compares() ? 0 : from,
+        to,
+        it -> (!it.snapshot() && it.offset() >= from) || difference.differs(it),
+        all);
   }
 
   /** Earlier inputs of a row would cost calls, and could replace a newer committed result. */

@@ -3,6 +3,7 @@ package io.byssus.sinks.tracking;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.google.common.primitives.Longs;
 import io.byssus.tables.ControlRecords;
 import java.io.IOException;
 
@@ -12,8 +13,9 @@ import java.io.IOException;
  * @param snapshot whether a snapshot read the row
  * @param timeMs the commit time in the source, or the record's timestamp if there is none
  * @param schemaDigest see {@link ControlRecords#SCHEMA_DIGEST}; empty if there is none
+ * @param logPosition increases with the commits of one SQL server; 0 if there is none
  */
-record Envelope(boolean snapshot, long timeMs, String schemaDigest) {
+record Envelope(boolean snapshot, long timeMs, String schemaDigest, long logPosition) {
   private static final JsonFactory JSON = new JsonFactory();
 
   /** Reads a value that {@code TableRecordReader} has accepted, or a tombstone. */
@@ -21,8 +23,9 @@ record Envelope(boolean snapshot, long timeMs, String schemaDigest) {
     boolean snapshot = false;
     long timeMs = timestampMs;
     String schemaDigest = "";
+    long logPosition = 0;
     if (value == null) {
-      return new Envelope(snapshot, timeMs, schemaDigest);
+      return new Envelope(snapshot, timeMs, schemaDigest, logPosition);
     }
     try (JsonParser parser = JSON.createParser(value)) {
       parser.nextToken();
@@ -32,7 +35,9 @@ record Envelope(boolean snapshot, long timeMs, String schemaDigest) {
         if (field.equals("op")) {
           snapshot = "r".equals(parser.getValueAsString());
         } else if (field.equals("source") && token == JsonToken.START_OBJECT) {
-          timeMs = commitMs(parser, timeMs);
+          Source source = Source.read(parser);
+          timeMs = source.timeMs > 0 ? source.timeMs : timeMs;
+          logPosition = source.logPosition;
         } else if (field.equals(ControlRecords.SCHEMA_DIGEST)) {
           schemaDigest = parser.getValueAsString("");
         }
@@ -41,18 +46,32 @@ record Envelope(boolean snapshot, long timeMs, String schemaDigest) {
     } catch (IOException e) {
       throw new IllegalArgumentException("not a valid change record: " + e.getMessage(), e);
     }
-    return new Envelope(snapshot, timeMs, schemaDigest);
+    return new Envelope(snapshot, timeMs, schemaDigest, logPosition);
   }
 
-  private static long commitMs(JsonParser source, long fallbackMs) throws IOException {
-    long timeMs = 0;
-    while (source.nextToken() == JsonToken.FIELD_NAME) {
-      boolean wanted = source.currentName().equals("ts_ms");
-      if (source.nextToken() == JsonToken.VALUE_NUMBER_INT && wanted) {
-        timeMs = source.getLongValue();
+  /** Omits the row's number in its transaction, which depends on the captured tables. */
+  private record Source(long timeMs, long logPosition) {
+    static Source read(JsonParser source) throws IOException {
+      long timeMs = 0;
+      long file = 0;
+      long position = 0;
+      while (source.nextToken() == JsonToken.FIELD_NAME) {
+        String field = source.currentName();
+        JsonToken token = source.nextToken();
+        if (token == JsonToken.VALUE_NUMBER_INT) {
+          switch (field) {
+            case "ts_ms" -> timeMs = source.getLongValue();
+            case "pos", "lsn" -> position = source.getLongValue();
+            default -> {}
+          }
+        } else if (token == JsonToken.VALUE_STRING && field.equals("file")) {
+          String name = source.getText();
+          Long number = Longs.tryParse(name.substring(name.lastIndexOf('.') + 1));
+          file = number == null ? 0 : number;
+        }
+        source.skipChildren();
       }
-      source.skipChildren();
+      return new Source(timeMs, (file << Integer.SIZE) + position);
     }
-    return timeMs > 0 ? timeMs : fallbackMs;
   }
 }

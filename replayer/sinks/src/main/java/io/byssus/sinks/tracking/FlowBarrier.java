@@ -73,6 +73,11 @@ public final class FlowBarrier {
     return true;
   }
 
+  /** The stages, in the order of the flow. */
+  public List<Stage> stages() {
+    return stages;
+  }
+
   /** The number of records before the awaited stage. */
   public long lag() {
     return offsets == null ? 0 : offsets.lag();

@@ -1,5 +1,6 @@
 package io.byssus.sinks.tracking;
 
+import io.byssus.clustermap.health.SkippedChanges;
 import io.byssus.replayer.OffsetBackup.Saved;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.tables.ChangeTopics;
@@ -43,12 +44,23 @@ public final class MissedDeletions {
   private final KafkaClients kafka;
   private final ChangeTopics topics;
   private final Clock clock;
+  private final java.util.function.Consumer<SkippedChanges> store;
   private final Set<TopicPartition> unrepaired = ConcurrentHashMap.newKeySet();
 
   /** The last commit of each partition. A detected loss counts as one, so it is handled once. */
   private final Map<TopicPartition, Saved> commits = new ConcurrentHashMap<>();
 
   public MissedDeletions(KafkaClients kafka, ChangeTopics topics, Clock clock) {
+    this(kafka, topics, clock, skipped -> {});
+  }
+
+  /** {@code store} receives each loss that no snapshot repairs, before any further commit. */
+  MissedDeletions(
+      KafkaClients kafka,
+      ChangeTopics topics,
+      Clock clock,
+      java.util.function.Consumer<SkippedChanges> store) {
+    this.store = store;
     this.kafka = kafka;
     this.topics = topics;
     this.clock = clock;
@@ -127,6 +139,9 @@ public final class MissedDeletions {
           affected);
       request(affected);
     } else {
+      long sinceMs =
+          affected.stream().mapToLong(one -> commits.get(one).timestampMs()).min().orElseThrow();
+      store.accept(new SkippedChanges(sinceMs, clock.millis(), WARNING));
       unrepaired.addAll(affected);
     }
     affected.forEach(p -> commits.put(p, new Saved(commits.get(p).offset(), clock.millis())));
@@ -148,10 +163,5 @@ public final class MissedDeletions {
   /** Whether a partition is affected and holds results, of which there are no snapshots. */
   public boolean isUnrepaired(TopicPartition partition) {
     return unrepaired.contains(partition);
-  }
-
-  /** {@link #WARNING} if any partition {@link #isUnrepaired}; else empty. */
-  List<String> warnings() {
-    return unrepaired.isEmpty() ? List.of() : List.of(WARNING);
   }
 }

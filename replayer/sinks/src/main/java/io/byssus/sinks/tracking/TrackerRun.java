@@ -31,7 +31,11 @@ public final class TrackerRun implements StreamsLoop.Application, AutoCloseable 
     this.context = context;
     this.backup = new OffsetBackup(context.kafka(), context.clusterName(), plan.application());
     this.missed =
-        new MissedDeletions(context.kafka(), ChangeTopics.ofTable(plan.input()), Clock.systemUTC());
+        new MissedDeletions(
+            context.kafka(),
+            ChangeTopics.ofTable(plan.input()),
+            Clock.systemUTC(),
+            backup::addWarning);
     this.loop = new StreamsLoop(plan.application(), this, context);
   }
 
@@ -85,7 +89,6 @@ public final class TrackerRun implements StreamsLoop.Application, AutoCloseable 
         .setError(problem)
         .setLagRecords(lag)
         .addAllWarnings(backup.warnings())
-        .addAllWarnings(missed.warnings())
         .build();
   }
 

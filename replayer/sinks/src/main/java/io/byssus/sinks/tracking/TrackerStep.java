@@ -3,6 +3,7 @@ package io.byssus.sinks.tracking;
 import com.google.common.primitives.Ints;
 import com.google.common.primitives.Longs;
 import io.byssus.replayer.streams.SortedStore;
+import io.byssus.sinks.tracking.TrackedChange.Cause;
 import io.byssus.sinks.tracking.TrackerFormat.Encoded;
 import io.byssus.tables.ControlRecords;
 import io.byssus.tables.TableRecord;
@@ -36,6 +37,8 @@ public final class TrackerStep
   private static final long MAX_WORK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private static final String TIME_HEADER = "time";
+  private static final String INPUT_HEADER = "input";
+  private static final String LOG_HEADER = "log";
   private static final Duration BEHIND_WAKE = Duration.ofMillis(20);
   private static final Duration WAKE = Duration.ofSeconds(1);
 
@@ -44,6 +47,11 @@ public final class TrackerStep
   private RowTracker tracker;
   private Cancellable wake;
   private long publishedDueMs = -1;
+
+  /** The value and the offset of the last input record. */
+  private byte[] value;
+
+  private long offset = -1;
 
   /**
    * A record's value with its destination.
@@ -96,7 +104,8 @@ public final class TrackerStep
 
   @Override
   public void process(Record<byte[], byte[]> record) {
-    long offset = context.recordMetadata().orElseThrow().offset();
+    offset = context.recordMetadata().orElseThrow().offset();
+    value = record.value();
     long nowMs = context.currentSystemTimeMs();
     boolean control = ControlRecords.isKey(record.key());
     try {
@@ -117,7 +126,16 @@ public final class TrackerStep
 
   @Override
   public void changed(TrackedChange change) {
-    send(plan.format().changed(change), change.row()::partition, change.timeMs());
+    var output = output(plan.format().changed(change), change.row()::partition, change.timeMs());
+    if (plan.format().needsEveryChange() && change.cause() != Cause.SNAPSHOT) {
+      // An expiry has the offset of the write that it follows.
+      long input = 2 * change.offset() + (change.cause() == Cause.EXPIRY ? 2 : 1);
+      output.headers().add(INPUT_HEADER, Longs.toByteArray(input));
+      if (change.cause() == Cause.CHANGE && change.offset() == offset) {
+        output.headers().add(LOG_HEADER, Longs.toByteArray(Envelope.read(value, 0).logPosition()));
+      }
+    }
+    context.forward(output);
   }
 
   @Override
@@ -127,10 +145,10 @@ public final class TrackerStep
 
   private void sendToSamePartition(Encoded record) {
     int partition = context.taskId().partition();
-    send(record, count -> partition % count, context.currentSystemTimeMs());
+    context.forward(output(record, count -> partition % count, context.currentSystemTimeMs()));
   }
 
-  private void send(Encoded record, IntUnaryOperator partition, long timeMs) {
+  private Record<byte[], Routed> output(Encoded record, IntUnaryOperator partition, long timeMs) {
     // Kafka refuses timestamps in the future, which a database's clock can produce.
     long timestampMs = Math.min(timeMs, context.currentSystemTimeMs());
     var routed = new Routed(plan.output(), partition, record.value());
@@ -139,13 +157,27 @@ public final class TrackerStep
       output = output.withTimestamp(context.currentSystemTimeMs());
       output.headers().add(TIME_HEADER, Longs.toByteArray(timestampMs));
     }
-    context.forward(output);
+    return output;
+  }
+
+  /** Orders a row's records in the outputs of all trackers of one topic; 0 if it is unknown. */
+  public static long inputPosition(ConsumerRecord<?, ?> record) {
+    return header(record, INPUT_HEADER, 0);
+  }
+
+  /** The position of a record's commit in the log of a SQL database; 0 if it is unknown. */
+  public static long logPosition(ConsumerRecord<?, ?> record) {
+    return header(record, LOG_HEADER, 0);
   }
 
   /** The time of the change in a record of the output. */
   public static long timeMs(ConsumerRecord<?, ?> record) {
-    Header time = record.headers().lastHeader(TIME_HEADER);
-    return time == null ? record.timestamp() : Longs.fromByteArray(time.value());
+    return header(record, TIME_HEADER, record.timestamp());
+  }
+
+  private static long header(ConsumerRecord<?, ?> record, String name, long absent) {
+    Header header = record.headers().lastHeader(name);
+    return header == null ? absent : Longs.fromByteArray(header.value());
   }
 
   private void publishDueTime(long nowMs) {

@@ -57,6 +57,7 @@ final class SenderLoop implements AutoCloseable {
 
   SenderLoop(
       SenderPlan plan,
+      OffsetBackup backup,
       WebhookMeters meters,
       BooleanSupplier defers,
       ReplayerContext context,
@@ -64,7 +65,7 @@ final class SenderLoop implements AutoCloseable {
     this.plan = plan;
     this.context = context;
     this.queue = new DeliveryQueue(plan.settings(), new Random());
-    this.backup = new OffsetBackup(context.kafka(), context.clusterName(), plan.group());
+    this.backup = backup;
     this.member = new GroupMember(context.kafka(), plan.group(), plan.group(), RangeAssignor.class);
     this.tasks = new TaskRunner(plan, queue, meters, defers, this::progressed, context, clock);
     this.changes = new ChangeLoop(plan, queue, context.kafka(), tasks::startDueTasks);

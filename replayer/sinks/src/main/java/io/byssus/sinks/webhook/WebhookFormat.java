@@ -129,14 +129,17 @@ final class WebhookFormat implements TrackerFormat {
   static Change read(ConsumerRecord<byte[], byte[]> record) {
     ByteString key = ByteString.copyFrom(record.key());
     byte[] value = record.value();
-    return value == null
-        ? Change.deletion(key, record.offset(), TrackerStep.timeMs(record))
-        : new Change(
-            key,
-            TYPES.get(TYPE_CODES.indexOf(value[0])),
-            value[1] == 's',
-            ByteString.copyFrom(value, 2, value.length - 2),
-            record.offset(),
-            TrackerStep.timeMs(record));
+    Change change =
+        value == null
+            ? Change.deletion(key, record.offset(), TrackerStep.timeMs(record))
+            : new Change(
+                key,
+                TYPES.get(TYPE_CODES.indexOf(value[0])),
+                value[1] == 's',
+                ByteString.copyFrom(value, 2, value.length - 2),
+                record.offset(),
+                TrackerStep.timeMs(record));
+    return change.at(
+        new Change.Position(TrackerStep.inputPosition(record), TrackerStep.logPosition(record)));
   }
 }

@@ -8,7 +8,6 @@ import io.byssus.runtime.kafka.Topics;
 import io.byssus.sinks.SinkNames;
 import io.byssus.sinks.SinkSpec;
 import io.byssus.tables.TableInput;
-import io.byssus.tables.TableName;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -96,9 +95,6 @@ record WebhookNames(String cluster, String sink) {
 
   /** The topic of the table that a generation reads. */
   String input(SinkSpec spec, Map<DefinitionName, Integer> inputs) {
-    return spec.derived()
-        .orElseGet(
-            () -> TableInput.captured(spec.from().name(), TableName.parse(spec.tables().get(0))))
-        .topic(cluster, inputs.get(spec.from()));
+    return spec.inputTables().get(0).topic(cluster, inputs.get(spec.from()));
   }
 }

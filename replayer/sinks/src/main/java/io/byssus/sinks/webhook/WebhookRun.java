@@ -6,6 +6,7 @@ import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.internal.v1.GenerationReport;
+import io.byssus.replayer.OffsetBackup;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.sinks.NamespaceTarget;
@@ -63,7 +64,9 @@ public final class WebhookRun implements GenerationRun {
   private volatile long loadLag;
   private volatile String progress = "";
   private volatile String handoverProblem = "";
-  private volatile String handoverWarning = "";
+
+  /** The copy of the sending group's offsets, which also has the warnings of its series. */
+  private volatile Optional<OffsetBackup> offsets = Optional.empty();
 
   private WebhookRun(RunnableGeneration generation, ReplayerContext context) {
     var sink = (SinkSpec) generation.spec();
@@ -126,10 +129,7 @@ public final class WebhookRun implements GenerationRun {
   private void run() {
     try (Topics topics = context.kafka().topics(names.cluster())) {
       var marks = new GenerationMarks(names, topics, context.kafka());
-      var outputs = new TrackerOutputs(names, number, topics, context, CLOCK);
-      if (!spec.store() && outputs.servingIsFrozen()) {
-        handoverWarning = recoveryWarning(spec.replay());
-      }
+      var outputs = new TrackerOutputs(names, topics, context, CLOCK);
       int series = marks.series(number).orElseGet(() -> joinSeries(marks, outputs));
       if (spec.store()) {
         ResponseCache.create(context.client(), names.namespace(series));
@@ -138,7 +138,12 @@ public final class WebhookRun implements GenerationRun {
       } else {
         NamespaceTarget.create(context.client(), names.namespace(series));
       }
-      if (marks.loadEnds(number).isEmpty() && !awaitLoad(marks, outputs)) {
+      String group = spec.store() ? names.caller(number) : names.sender(series);
+      OffsetBackup backup =
+          offsets.orElseGet(() -> new OffsetBackup(context.kafka(), names.cluster(), group));
+      backup.loadWarnings();
+      offsets = Optional.of(backup);
+      if (marks.loadEnds(number).isEmpty() && !awaitLoad(marks, outputs, backup)) {
         return;
       }
       loaded = true;
@@ -150,10 +155,10 @@ public final class WebhookRun implements GenerationRun {
         } else if (sender.isEmpty()) {
           var plan = new SenderPlan(names, number, series, spec, input, first(series, marks));
           topics.create(plan.replays(), WebhookNames.PARTITIONS, REPLAY_SETTINGS);
-          var created = new SenderLoop(plan, meters, this::defersCalls, context, CLOCK);
+          var created = new SenderLoop(plan, backup, meters, this::defersCalls, context, CLOCK);
           sender = Optional.of(created.start());
         } else {
-          handOver(sender.get(), outputs);
+          handOver(sender.get(), outputs, topics);
         }
         if (kept != wasKept) {
           urlReplaced = kept && outputs.serving().filter(this::hasSameUrl).isEmpty();
@@ -164,16 +169,6 @@ public final class WebhookRun implements GenerationRun {
         loop.succeeded();
       } while (loop.pause(IDLE));
     }
-  }
-
-  /** The successor of a frozen generation begins a new series, so it has no handover. */
-  private static String recoveryWarning(boolean replay) {
-    return "this generation replaces a frozen one, so "
-        + (replay
-            ? "it sends all rows, but not the deletions since the frozen one stopped. When it has"
-                + " no lag, remove the rows that it has not sent from the receiver's copy"
-            : "the changes between the frozen one's stop and this one's first load are not sent. To"
-                + " send the current rows, apply the sink with 'replay: true'");
   }
 
   /** Whether to wait for the serving generation's response, which is cached under its URL. */
@@ -201,9 +196,9 @@ public final class WebhookRun implements GenerationRun {
   }
 
   /** Returns false if the run was closed meanwhile. */
-  private boolean awaitLoad(GenerationMarks marks, TrackerOutputs outputs) {
+  private boolean awaitLoad(GenerationMarks marks, TrackerOutputs outputs, OffsetBackup backup) {
     progress = "reading the first load of " + input;
-    TrackerOutputs.OutputClock clock = outputs.clock(number);
+    OutputClock clock = outputs.clock(number);
     while (!clock.getAsBoolean()) {
       loadLag = clock.lag();
       loop.succeeded();
@@ -212,7 +207,11 @@ public final class WebhookRun implements GenerationRun {
       }
     }
     loadLag = 0;
-    marks.proposeLoadEnds(number, outputs.ends(number));
+    List<Long> ends = outputs.ends(number);
+    if (!spec.store() && outputs.servingIsFrozen()) {
+      backup.addWarning(WebhookWarnings.recovery(CLOCK.millis(), spec.replay()));
+    }
+    marks.proposeLoadEnds(number, ends);
     return true;
   }
 
@@ -228,7 +227,7 @@ public final class WebhookRun implements GenerationRun {
             : Cursor.notifying(generation, ends.get(partition), replay, CLOCK.millis());
   }
 
-  private void handOver(SenderLoop running, TrackerOutputs outputs) {
+  private void handOver(SenderLoop running, TrackerOutputs outputs, Topics topics) {
     Map<Integer, Cursor> waiting = running.queue().awaitingHandover();
     // A replayer that has not yet received a later switch must not hand the partitions back.
     if (waiting.isEmpty() || outputs.serving().filter(it -> it.number() == number).isEmpty()) {
@@ -236,40 +235,46 @@ public final class WebhookRun implements GenerationRun {
     }
     int from = waiting.values().iterator().next().generation();
     waiting.values().removeIf(cursor -> cursor.generation() != from);
-    var planner = new HandoverPlanner(from, number, outputs.handingOver(from));
+    try (var both = new HandoverOutputs(from, number, outputs, topics, context, CLOCK)) {
+      var planner = new HandoverPlanner(from, number, both);
+      if (await(planner)) {
+        planner
+            .gap()
+            .map(gap -> WebhookWarnings.handover(from, gap, planner.comparison(), spec.replay()))
+            .ifPresent(offsets.orElseThrow()::addWarning);
+        waiting.forEach(
+            (partition, cursor) ->
+                running
+                    .queue()
+                    .handOver(
+                        partition,
+                        cursor,
+                        planner.plan(partition, cursor, spec.replay(), CLOCK.millis())));
+        running.wakeUp();
+      }
+    }
+  }
+
+  /** Returns false if the generation stopped serving meanwhile. */
+  private boolean await(HandoverPlanner planner) {
     for (int awaited = planner.awaited();
         !planner.step(CLOCK.millis());
         awaited = planner.awaited()) {
       progress =
-          "handover from generation %d: waiting for generation %d to process its input"
-              .formatted(from, planner.awaited());
+          "handover: waiting for generation %d to process its input".formatted(planner.awaited());
       handoverProblem =
           planner.stalledFor(CLOCK.millis()).compareTo(REPORTED_STALL) < 0
               ? ""
               : ("no requests are sent, because the handover waits for generation %d, which makes"
-                      + " no progress; check its part 'rows' and the definitions that it reads")
+                      + " no progress; check its part 'rows', and the definitions and change"
+                      + " sources that it reads")
                   .formatted(planner.awaited());
       boolean advanced = awaited != planner.awaited();
       if (state != GenerationState.SERVING || !(advanced || loop.pause(WAITING))) {
-        return;
+        return false;
       }
     }
-    if (planner.abandoned() && !spec.replay()) {
-      handoverWarning =
-          ("generation %d was stopped or stalled at the handover, so changes that it had not read"
-                  + " may not have been sent; to send every row that the receiver lacks, apply the"
-                  + " sink with 'replay: true'")
-              .formatted(from);
-    }
-    waiting.forEach(
-        (partition, cursor) ->
-            running
-                .queue()
-                .handOver(
-                    partition,
-                    cursor,
-                    planner.plan(partition, cursor, spec.replay(), CLOCK.millis())));
-    running.wakeUp();
+    return true;
   }
 
   private void stopSender() {
@@ -336,9 +341,7 @@ public final class WebhookRun implements GenerationRun {
     if (!format.problem().isEmpty()) {
       part.addWarnings("a field of 'body' was null, because it failed: " + format.problem());
     }
-    if (!handoverWarning.isEmpty()) {
-      part.addWarnings(handoverWarning);
-    }
+    offsets.map(OffsetBackup::warnings).ifPresent(part::addAllWarnings);
     if (meters.deadLetters() > 0) {
       part.addWarnings(
           "%d changes could not be delivered; 'byssus changes dead-letters %s' lists those that remain"

@@ -4,8 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.sinks.delivery.Alignment.Comparison;
+import io.byssus.sinks.delivery.HandoverPlanner.Gap;
+import io.byssus.sinks.delivery.HandoverPlanner.Obstacle;
+import io.byssus.sinks.delivery.HandoverPlanner.Shape;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class HandoverPlannerTest {
@@ -14,6 +20,12 @@ class HandoverPlannerTest {
   private static final int NEW = 1;
   private static final long LOAD_END = 5;
 
+  private static final long COMPLETE_MS = 7;
+  private static final long START = 1_000;
+
+  private final List<Optional<Shape>> shapes = Arrays.asList(Optional.empty(), Optional.empty());
+  private Obstacle obstacle = Obstacle.BACKLOG;
+  private long captured;
   private final long[] lags = new long[2];
   private final HandoverPlanner planner = new HandoverPlanner(OLD, NEW, new Outputs());
 
@@ -24,7 +36,7 @@ class HandoverPlannerTest {
     lags[OLD] = 20;
     assertFalse(steps(3 * MINUTE - 1));
     assertTrue(steps(3 * MINUTE));
-    assertTrue(planner.abandoned());
+    assertEquals(Optional.of(new Gap(COMPLETE_MS, START)), planner.gap());
     Cursor planned = planner.plan(0, Cursor.storing(OLD, 0), false, 0);
     assertEquals(LOAD_END, planned.handover().orElseThrow().newRecent());
   }
@@ -37,7 +49,7 @@ class HandoverPlannerTest {
     }
     lags[OLD] = 0;
     assertTrue(steps(20 * MINUTE));
-    assertFalse(planner.abandoned());
+    assertEquals(Optional.empty(), planner.gap());
   }
 
   @Test
@@ -46,12 +58,77 @@ class HandoverPlannerTest {
     assertFalse(steps(0));
     assertFalse(steps(60 * MINUTE));
     assertEquals(NEW, planner.awaited());
-    assertEquals(Duration.ofHours(1), planner.stalledFor(60 * MINUTE));
+    assertEquals(Duration.ofHours(1), planner.stalledFor(START + 60 * MINUTE));
+  }
+
+  @Test
+  void aStoppedSourceIsLeftEarlyIfTheOutputsCanBeCompared() {
+    stopSource("a", "a");
+    assertFalse(steps(19_999));
+    assertTrue(steps(20_000));
+    assertEquals(Comparison.ROWS, planner.comparison());
+    assertEquals(Optional.of(new Gap(COMPLETE_MS, START)), planner.gap());
+  }
+
+  @Test
+  void aStoppedSourceIsAwaitedForThreeMinutesIfTheShapesDiffer() {
+    stopSource("a", "b");
+    assertFalse(steps(3 * MINUTE - 1));
+    assertTrue(steps(3 * MINUTE));
+    assertEquals(Comparison.NONE, planner.comparison());
+    assertEquals(Optional.of(new Gap(COMPLETE_MS, START)), planner.gap());
+  }
+
+  @Test
+  void aSourceThatCatchesUpIsAwaited() {
+    stopSource("a", "a");
+    obstacle = Obstacle.SOURCE;
+    for (int minute = 1; minute < 10; minute++) {
+      captured++;
+      assertFalse(steps(minute * MINUTE));
+    }
+  }
+
+  @Test
+  void aMigrationDuringTheHandoverPreventsTheComparison() {
+    stopSource("a", "a");
+    shapes.replaceAll(any -> shape("b", 0));
+    lags[OLD] = 0;
+    assertTrue(steps(1));
+    assertEquals(Comparison.NONE, planner.comparison());
+  }
+
+  @Test
+  void anOutputThatStalledBeforeTheLastSnapshotIsNotCompared() {
+    shapes.replaceAll(any -> shape("a", COMPLETE_MS));
+    lags[OLD] = 1;
+    assertFalse(steps(0));
+    assertTrue(steps(3 * MINUTE));
+    assertEquals(Comparison.NONE, planner.comparison());
+  }
+
+  @Test
+  void aHandoverOfRelease4SendsOnlyLastStates() {
+    Cursor cursor = Cursor.decode("1,10,5,0,0,0,2,99,6,7,8,9,0");
+    assertEquals(Alignment.none(8, 9), cursor.handover().orElseThrow().alignment());
+    assertEquals("1,10,5,0,0,0,2,99,6,7,8,9,0,8,9,0,0", cursor.encode());
+  }
+
+  private void stopSource(String oldShape, String newShape) {
+    shapes.set(OLD, shape(oldShape, 0));
+    shapes.set(NEW, shape(newShape, 0));
+    obstacle = Obstacle.STOPPED_SOURCE;
+    lags[OLD] = 1;
+    assertFalse(steps(0));
+  }
+
+  private static Optional<Shape> shape(String part, long sinceMs) {
+    return Optional.of(new Shape(Comparison.ROWS, List.of(part), sinceMs));
   }
 
   private boolean steps(long nowMs) {
     for (int i = 0; i < 4; i++) {
-      if (planner.step(nowMs)) {
+      if (planner.step(START + nowMs)) {
         return true;
       }
     }
@@ -75,6 +152,11 @@ class HandoverPlannerTest {
     }
 
     @Override
+    public Optional<Shape> shape(int generation) {
+      return shapes.get(generation);
+    }
+
+    @Override
     public HandoverPlanner.Progress clock(int generation) {
       return new HandoverPlanner.Progress() {
         @Override
@@ -85,6 +167,21 @@ class HandoverPlannerTest {
         @Override
         public long lag() {
           return lags[generation];
+        }
+
+        @Override
+        public long captured() {
+          return captured;
+        }
+
+        @Override
+        public Obstacle obstacle() {
+          return obstacle;
+        }
+
+        @Override
+        public long completeUntilMs() {
+          return COMPLETE_MS;
         }
       };
     }

@@ -13,8 +13,9 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * A table and the tracker outputs of a sink's generations. Each generation lags and may skip
- * states, as a view does. The time of a change is the version of its row.
+ * A table, the generations of its change source, and the tracker outputs of a sink's generations.
+ * Each of them lags and may stop, and a tracker may skip states, as a view does. The time of a
+ * change is the version of its row.
  */
 final class ModelTable {
   static final int KEYS = 3;
@@ -24,21 +25,29 @@ final class ModelTable {
   final Row[] rows = new Row[KEYS];
   final List<Row> changes = new ArrayList<>();
   final List<Generation> generations = new ArrayList<>();
-  private final boolean skipsStates;
+  final List<Source> sources = new ArrayList<>();
+  final boolean skipsStates;
   private final Random random;
   private final DeliveryRule off;
 
   record Row(int key, int version, int value) {}
 
+  /** A generation of the change source. Its first load has the current rows. */
+  final class Source {
+    int captured = changes.size();
+    boolean stopped;
+  }
+
   final class Generation {
     final int number = generations.size();
-    final Row[] atBuild = rows.clone();
+    final Source source;
+    final Row[] atBuild;
     final List<List<Change>> output = new ArrayList<>();
     final List<Long> loadEnds;
     int shape;
-    int read = changes.size();
+    int read;
     boolean stopped;
-    final Row[] last = rows.clone();
+    final Row[] last = new Row[KEYS];
 
     /** The states that it has read past without tracking them. */
     final Set<Row> skipped = new HashSet<>();
@@ -48,13 +57,19 @@ final class ModelTable {
     /** By key and the number of its changes: the last version that left the body equal. */
     private final Map<List<Long>, Integer> confirmed = new HashMap<>();
 
-    Generation(int shape) {
+    Generation(int shape, Source source) {
       this.shape = shape;
+      this.source = source;
+      capture(source);
+      read = source.captured;
+      Arrays.setAll(last, key -> new Row(key, 0, 0));
+      changes.subList(0, read).forEach(row -> last[row.key()] = row);
+      atBuild = last.clone();
       IntStream.range(0, PARTITIONS).forEach(partition -> output.add(new ArrayList<>()));
       Arrays.fill(bodies, ByteString.EMPTY);
       boolean quiet = off != DeliveryRule.QUIET_FIRST_LOAD;
       List<Long> empty = ends();
-      Arrays.stream(rows).forEach(row -> track(row, quiet));
+      Arrays.stream(last).forEach(row -> track(row, quiet));
       loadEnds = quiet ? ends() : empty;
     }
 
@@ -93,11 +108,14 @@ final class ModelTable {
       List<Change> partition = output.get(row.key() % PARTITIONS);
       ByteString key = ByteString.copyFromUtf8("" + row.key());
       if (!body.equals(bodies[row.key()])) {
-        partition.add(
+        Change change =
             body.isEmpty()
                 ? Change.deletion(key, partition.size(), row.version())
                 : new Change(
-                    key, Change.Type.UPDATED, snapshot, body, partition.size(), row.version()));
+                    key, Change.Type.UPDATED, snapshot, body, partition.size(), row.version());
+        // Each source's topic has its own offsets.
+        long log = changes.indexOf(row) + 1L;
+        partition.add(change.at(new Change.Position(log + 100L * sources.indexOf(source), log)));
       }
       bodies[row.key()] = body;
       long count = partition.stream().filter(change -> change.key().equals(key)).count();
@@ -111,16 +129,24 @@ final class ModelTable {
     this.off = off;
     this.skipsStates = random.nextInt(10) < 7;
     Arrays.setAll(rows, key -> new Row(key, 0, 0));
+    sources.add(new Source());
   }
 
   static int key(ByteString key) {
     return Integer.parseInt(key.toStringUtf8());
   }
 
+  /** Builds a generation on the newest source. */
   Generation build(int shape) {
-    var generation = new Generation(shape);
+    var generation = new Generation(shape, sources.get(sources.size() - 1));
     generations.add(generation);
     return generation;
+  }
+
+  /** Rebuilds the source, and so the sink. */
+  Generation buildSource(int shape) {
+    sources.add(new Source());
+    return build(shape);
   }
 
   Generation any() {
@@ -132,6 +158,7 @@ final class ModelTable {
     int value = Math.floorMod(old.value() + 2 + random.nextInt(2), 3) - 1;
     rows[old.key()] = new Row(old.key(), old.version() + 1, value);
     changes.add(rows[old.key()]);
+    capture(sources.get(0));
   }
 
   /** The changes of a key, without the first changes of the table. */
@@ -139,11 +166,20 @@ final class ModelTable {
     return changes.stream().skip(skip).filter(row -> row.key() == key).toList();
   }
 
+  /** The lag of a source matters only if there is another one. */
+  private void capture(Source source) {
+    if (!source.stopped && (sources.size() == 1 || random.nextInt(3) == 0)) {
+      source.captured = changes.size();
+    }
+  }
+
   /** Lets one generation read on. */
   void advance() {
     Generation generation = any();
+    Source source = generation.source;
+    capture(source);
     int count = generation.stopped ? 0 : skipsStates && random.nextBoolean() ? 99 : 1;
-    int end = Math.min(changes.size(), generation.read + count);
+    int end = Math.min(source.captured, generation.read + count);
     Map<Integer, Row> latest = new TreeMap<>();
     changes.subList(generation.read, end).forEach(row -> latest.put(row.key(), row));
     generation.skipped.addAll(changes.subList(generation.read, end));

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.byssus.sinks.delivery.Delivery.Delivered;
 import io.byssus.sinks.delivery.ModelTable.Generation;
+import io.byssus.sinks.delivery.ModelTable.Row;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -19,9 +20,6 @@ import java.util.Set;
 
 /** One run of a notifying sink through rebuilds, switches, rollbacks, kills and dead letters. */
 final class NotifyingModel {
-  private static final List<DeliveryRule> CLOCKS =
-      List.of(DeliveryRule.AWAIT_NEW_FIRST, DeliveryRule.AWAIT_OLD, DeliveryRule.AWAIT_NEW_AGAIN);
-
   private final Random random;
   private final DeliveryRule off;
   private final ModelTable table;
@@ -30,6 +28,7 @@ final class NotifyingModel {
   /** Whether generations alternate between two URLs, each with its own receiver. */
   private final boolean moves;
 
+  private final boolean rebuildsSources;
   private final List<Cursor> cursors = new ArrayList<>();
   private final List<List<ByteString>> replays = List.of(new ArrayList<>(), new ArrayList<>());
   private final List<ByteString> letters = new ArrayList<>();
@@ -56,8 +55,13 @@ final class NotifyingModel {
   /** URLs that a sender of another URL has succeeded. */
   private final Set<String> formerUrls = new HashSet<>();
 
-  /** Partitions whose handover to one URL was finished by the sender of the other. */
-  private final Set<Integer> diverted = new HashSet<>();
+  /** When each change of the table was committed. */
+  private final List<Long> commitsMs = new ArrayList<>();
+
+  /** The key and the version of each request that the receiver has applied. */
+  private final Set<List<Long>> applied = new HashSet<>();
+
+  private final Set<Integer> deadLettered = new HashSet<>();
 
   private record Received(long sequence, ByteString body, long version) {}
 
@@ -65,9 +69,10 @@ final class NotifyingModel {
     this.random = new Random(new Random(seed).nextLong());
     this.off = off;
     this.table = new ModelTable(random, off);
-    this.gaps = new DocumentedGaps(table);
+    this.gaps = new DocumentedGaps(table, commitsMs);
     this.replay = random.nextInt(5) == 0;
     this.moves = replay && seed % 2 == 0;
+    this.rebuildsSources = random.nextInt(3) > 0;
     this.serving = table.build(0);
     serving.loadEnds.forEach(end -> cursors.add(Cursor.notifying(0, end, replay, nowMs)));
   }
@@ -86,6 +91,7 @@ final class NotifyingModel {
       }
     }
     rejected = -1;
+    serving.source.stopped = false;
     settle();
     if (off != DeliveryRule.REPLAY_DEAD_LETTERS) {
       replayLetters();
@@ -96,12 +102,18 @@ final class NotifyingModel {
 
   private void act(boolean rejects) {
     double choice = random.nextDouble();
-    if (choice < 0.66) {
+    if (choice < 0.64) {
       table.change();
-    } else if (choice < 0.71) {
+      commitsMs.add(++nowMs);
+    } else if (choice < 0.67) {
       table.any().alter();
-    } else if (choice < 0.78) {
+    } else if (choice < 0.74) {
       table.build(random.nextInt(2));
+    } else if (choice < 0.78 && rebuildsSources) {
+      Generation built = table.buildSource(random.nextInt(3) == 0 ? 1 : serving.shape);
+      serving = random.nextBoolean() ? built : serving;
+    } else if (choice < 0.81 && rebuildsSources) {
+      serving.source.stopped = !serving.source.stopped;
     } else if (choice < 0.92) {
       Generation next = table.any();
       serving = next.stopped ? serving : next;
@@ -170,14 +182,19 @@ final class NotifyingModel {
     }
     for (Commit commit : commits) {
       Cursor cursor = commit.cursor();
-      if (cursor.handover().isEmpty() && cursors.get(commit.partition()).handover().isPresent()) {
-        diverted.remove(commit.partition());
-        if (!url(cursor.generation()).equals(url(from.settings.generation()))) {
-          diverted.add(commit.partition());
-        }
+      if (off == DeliveryRule.REPEAT_DIVERTED && cursor.handover().isEmpty()) {
+        cursor =
+            new Cursor(
+                cursor.generation(),
+                cursor.base(),
+                cursor.offset(),
+                cursor.replayed(),
+                0,
+                false,
+                Optional.empty());
       }
-      boolean switches =
-          cursor.handover().filter(it -> it.target() != cursor.generation()).isPresent();
+      int generation = cursor.generation();
+      boolean switches = cursor.handover().filter(it -> it.target() != generation).isPresent();
       if (!switches || off != DeliveryRule.PERSIST_HANDOVER) {
         cursors.set(commit.partition(), cursor);
       }
@@ -193,27 +210,31 @@ final class NotifyingModel {
     planning = planning.filter(it -> !it.step());
   }
 
-  /** The planning of one handover. It also supplies the clocks. */
-  private final class Planning implements HandoverPlanner.Outputs {
+  /** The planning of one handover. */
+  private final class Planning {
     private final Map<Integer, Cursor> waiting;
     private final HandoverPlanner planner;
     private final Generation from;
     private final Generation to = serving;
     private final int lagging;
-    private int clocks;
+    private final int shape;
 
     Planning(Map<Integer, Cursor> waiting) {
       this.waiting = waiting;
       from = table.generations.get(waiting.values().iterator().next().generation());
       waiting.values().removeIf(cursor -> cursor.generation() != from.number);
-      planner = new HandoverPlanner(from.number, to.number, this);
+      planner =
+          new HandoverPlanner(
+              from.number, to.number, new ModelClocks(table, commitsMs, from, to, off));
+      shape = from.shape;
       lagging = Math.min(from.read, to.read);
     }
 
     boolean step() {
-      if (to.stopped || !planner.step(from.stopped ? nowMs : 0)) {
+      if (to.stopped || !planner.step(nowMs)) {
         return to.stopped;
       }
+      planner.gap().filter(any -> off != DeliveryRule.WARN).ifPresent(gaps::warned);
       for (int key = 0; key < KEYS; key++) {
         if (waiting.containsKey(key % PARTITIONS)) {
           relax(key);
@@ -231,10 +252,16 @@ final class NotifyingModel {
       if (!table.changesOf(key, lagging).isEmpty()) {
         unsettled.add(key);
       }
-      if (planner.abandoned()) {
+      boolean comparable =
+          !from.source.equals(to.source)
+              && !(from.stopped && from.number % 2 == 0)
+              && from.shape == shape
+              && to.shape == shape;
+      boolean abandoned = planner.gap().isPresent();
+      if (abandoned && !comparable) {
         repeatable.add(key);
       }
-      gaps.handedOver(key, from, to, lagging, planner.abandoned());
+      gaps.handedOver(key, from, to, lagging, comparable, abandoned);
     }
 
     private Cursor weakened(Cursor cursor, Cursor planned) {
@@ -246,30 +273,12 @@ final class NotifyingModel {
           plan.oldEnd(),
           plan.newStart(),
           plan.allRows(),
+          new Alignment(
+              plan.alignment().oldSince(),
+              off == DeliveryRule.EVERY_STATE ? plan.newStart() : plan.alignment().newSince(),
+              plan.alignment().order(),
+              plan.alignment().comparison()),
           nowMs);
-    }
-
-    @Override
-    public List<Long> ends(int generation) {
-      return table.generations.get(generation).ends();
-    }
-
-    @Override
-    public List<Long> loadEnds(int generation) {
-      Generation of = table.generations.get(generation);
-      return off == DeliveryRule.LOAD_ENDS_IF_OLD_STOPPED ? of.ends() : of.loadEnds;
-    }
-
-    @Override
-    public boolean runs(int generation) {
-      // A stopped generation with an odd number stands for one that runs but is stalled.
-      return !table.generations.get(generation).stopped || generation % 2 == 1;
-    }
-
-    @Override
-    public HandoverPlanner.Progress clock(int generation) {
-      int now = off == CLOCKS.get(clocks++) ? 0 : table.changes.size();
-      return () -> table.generations.get(generation).read >= now;
     }
   }
 
@@ -295,6 +304,7 @@ final class NotifyingModel {
       case SEND -> {
         if (key == rejected) {
           repeatable.add(key);
+          deadLettered.add(key);
           return new Outcome.Rejected("422");
         }
         // A request can be lost, and so can its response.
@@ -311,6 +321,7 @@ final class NotifyingModel {
               key, delivery.delivered(url), (a, b) -> a.sequence() >= b.sequence() ? a : b);
       case DEAD_LETTER -> {
         repeatable.add(key);
+        deadLettered.add(key);
         letters.add(delivery.change().key());
       }
     }
@@ -330,6 +341,7 @@ final class NotifyingModel {
     long version =
         reconciled ? table.generations.get(delivery.generation()).version(change) : change.timeMs();
     received.put(key, new Received(delivery.sequence(), change.body(), version));
+    applied.add(List.of((long) key, change.timeMs()));
     if (replay || repeatable.contains(key)) {
       return;
     }
@@ -349,10 +361,8 @@ final class NotifyingModel {
       String body = last.map(it -> it.body().toStringUtf8()).orElse(replay ? "" : "0:0");
       if (replay && !expected.equals(body)) {
         // A URL that is used again may keep a row whose deletion is in neither output.
-        boolean missedDeletion = formerUrls.contains(url) && expected.isEmpty();
         assertTrue(
-            missedDeletion || diverted.contains(key % PARTITIONS),
-            "the receiver differs from the table");
+            formerUrls.contains(url) && expected.isEmpty(), "the receiver differs from the table");
         excused++;
       } else if (!value(expected).equals(value(body))) {
         assertTrue(
@@ -361,7 +371,23 @@ final class NotifyingModel {
         excused++;
       }
     }
+    if (!table.skipsStates && !replay) {
+      table.changes.forEach(this::checkApplied);
+    }
     return excused;
+  }
+
+  /** A change that restores the receiver's value after a warned period needs no request. */
+  private void checkApplied(Row row) {
+    int value = 0;
+    for (Row earlier : table.changesOf(row.key(), 0).subList(0, row.version())) {
+      if (applied.contains(List.of((long) row.key(), (long) earlier.version()))) {
+        value = earlier.value();
+      }
+    }
+    assertTrue(
+        value == row.value() || deadLettered.contains(row.key()) || gaps.isInWarnedPeriod(row),
+        "a change of a captured table is skipped without a warning");
   }
 
   private static String value(String body) {

@@ -2,6 +2,7 @@ package io.byssus.sinks.tracking;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.byssus.clustermap.health.SkippedChanges;
 import io.byssus.replayer.OffsetBackup.Saved;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.tables.ChangeTopics;
@@ -9,6 +10,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.MockConsumer;
@@ -24,26 +26,30 @@ class MissedDeletionsTest {
   private static final long END = 10;
 
   private final OldResults consumer = new OldResults();
+  private final List<SkippedChanges> stored = new ArrayList<>();
 
   // Results have no snapshots to request, so nothing connects to this address.
   private final MissedDeletions missed =
       new MissedDeletions(
           new KafkaClients("127.0.0.1:1"),
           ChangeTopics.ofTable(INPUT.topic()),
-          Clock.fixed(NOW, ZoneOffset.UTC));
+          Clock.fixed(NOW, ZoneOffset.UTC),
+          stored::add);
 
   @Test
   void aShortStopAndAnIdleTableCauseNoWarning() {
     assign(3, Duration.ofDays(6));
     assign(END, Duration.ofDays(8));
-    assertEquals(List.of(), missed.warnings());
+    assertEquals(List.of(), stored);
   }
 
   @Test
   void aLossIsHandledOnceAlthoughAStalledTrackerIsRestarted() {
     assign(3, Duration.ofDays(8));
     assign(3, Duration.ofDays(8));
-    assertEquals(List.of(MissedDeletions.WARNING), missed.warnings());
+    long sinceMs = NOW.minus(Duration.ofDays(8)).toEpochMilli();
+    assertEquals(
+        List.of(new SkippedChanges(sinceMs, NOW.toEpochMilli(), MissedDeletions.WARNING)), stored);
     assertEquals(1, consumer.searches);
   }
 

@@ -98,6 +98,16 @@ public record ViewSpec(
     return Stream.concat(Stream.of(root), allJoins().map(ViewJoin::table));
   }
 
+  @Override
+  public List<TableInput> inputTables() {
+    return tables().map(table -> new TableInput(table.input(), table.name())).toList();
+  }
+
+  @Override
+  public Reproduced reproduced() {
+    return Reproduced.ROWS;
+  }
+
   /** The joins of all levels, depth first. */
   public Stream<ViewJoin> allJoins() {
     return joins.stream().flatMap(ViewJoin::withNested);

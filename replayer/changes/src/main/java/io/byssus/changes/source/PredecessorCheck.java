@@ -1,0 +1,145 @@
+package io.byssus.changes.source;
+
+import io.byssus.client.definitions.GenerationDescription;
+import io.byssus.clustermap.health.SkippedChanges;
+import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.proto.definitions.v1.GenerationState;
+import io.byssus.proto.definitions.v1.PartStatus;
+import io.byssus.replayer.OffsetBackup;
+import io.byssus.runtime.ServiceLoop;
+import io.byssus.runtime.kafka.Topics;
+import io.byssus.sinks.tracking.SourceWait;
+import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.TableGeneration;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Keeps a rebuilt source from serving until its predecessor has captured all changes before its
+ * first snapshot, or a warning about them is stored. It also takes over the predecessor's warnings
+ * about skipped changes. Owns one thread, which ends when the generation serves.
+ */
+final class PredecessorCheck implements AutoCloseable {
+  private static final Clock CLOCK = Clock.systemUTC();
+  private static final Duration STEP = Duration.ofMillis(200);
+  private static final Duration STOPPED_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofMinutes(3);
+  private static final String REASON =
+      "generation %d was stopped or behind when it was replaced, so subscribers and Iceberg tables"
+          + " of changes may get only the resulting rows, as part of a snapshot";
+
+  private final RunnableGeneration generation;
+  private final ReplayerContext context;
+  private final BooleanSupplier loaded;
+  private final OffsetBackup store;
+  private final ServiceLoop loop;
+  private volatile boolean building;
+  private volatile boolean passed;
+  private volatile String progress = "";
+
+  /**
+   * Starts the check.
+   *
+   * @param loaded whether capture runs in this process and has completed its first snapshot
+   */
+  PredecessorCheck(
+      RunnableGeneration generation,
+      ChangeTopics names,
+      BooleanSupplier loaded,
+      ReplayerContext context) {
+    this.generation = generation;
+    this.context = context;
+    this.loaded = loaded;
+    String application = names.prefix().substring(0, names.prefix().length() - 1);
+    store = new OffsetBackup(context.kafka(), context.clusterName(), application);
+    building = generation.state() == GenerationState.BUILDING;
+    loop = ServiceLoop.named(application + "-predecessor").build(this::run);
+    loop.start();
+  }
+
+  void follow(GenerationState state) {
+    building = state == GenerationState.BUILDING;
+  }
+
+  /** Whether the generation may serve. */
+  boolean hasPassed() {
+    return passed || !building;
+  }
+
+  /** Empty unless the check waits, fails or has warnings. */
+  Optional<PartStatus> part() {
+    List<String> warnings = store.warnings();
+    String error = hasPassed() ? "" : loop.lastError();
+    return Optional.of(
+            PartStatus.newBuilder()
+                .setPart("previous generation")
+                .setRunning(error.isEmpty())
+                .setError(error)
+                .setProgress(progress)
+                .addAllWarnings(warnings)
+                .build())
+        .filter(any -> !warnings.isEmpty() || !error.isEmpty() || !progress.isEmpty());
+  }
+
+  private void run() {
+    passed |= building && predecessor().isEmpty();
+    while (!hasPassed() && loop.pause(STEP)) {
+      if (loaded.getAsBoolean()) {
+        passed = predecessor().map(this::await).orElse(true);
+      }
+    }
+    if (loop.isOpen()) {
+      store.loadWarnings();
+      loop.stop();
+    }
+  }
+
+  /** A frozen one has lost its topics, and no consumer continues from it. */
+  private Optional<GenerationDescription> predecessor() {
+    return context
+        .client()
+        .definitions()
+        .get(generation.definition().kind(), generation.definition().name())
+        .serving()
+        .filter(serving -> !serving.frozen() && serving.number() != generation.number());
+  }
+
+  /** Returns false if the check was closed meanwhile. */
+  private boolean await(GenerationDescription old) {
+    old.parts().stream()
+        .flatMap(part -> part.warnings().stream())
+        .distinct()
+        .flatMap(warning -> SkippedChanges.parse(warning).stream())
+        .forEach(store::addWarning);
+    long startMs = CLOCK.millis();
+    var source = TableGeneration.of(generation.definition(), old);
+    progress = "waiting for generation %d to read the database's log".formatted(old.number());
+    try (Topics topics = context.kafka().topics(context.clusterName());
+        var wait = new SourceWait(source, Set.of(), topics, context)) {
+      while (!wait.step()) {
+        Duration timeout = wait.isStopped() ? STOPPED_TIMEOUT : CATCH_UP_TIMEOUT;
+        if (CLOCK.millis() - startMs >= timeout.toMillis()) {
+          long fromMs = Math.min(wait.completeUntilMs(), startMs);
+          store.addWarning(new SkippedChanges(fromMs, startMs, REASON.formatted(old.number())));
+          break;
+        }
+        if (!loop.pause(STEP)) {
+          return false;
+        }
+      }
+      return true;
+    } finally {
+      progress = "";
+    }
+  }
+
+  @Override
+  public void close() {
+    loop.close();
+  }
+}

@@ -1,0 +1,118 @@
+package io.byssus.sinks.delivery;
+
+import com.google.common.hash.Hashing;
+import io.byssus.sinks.delivery.Alignment.Comparison;
+import io.byssus.sinks.delivery.Cursor.Handover;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Finds what one partition of a handover's old output lacks: single changes from the time of the
+ * handover, and, if the outputs are comparable, all rows that differ. A visit may be repeated after
+ * an index has failed.
+ */
+final class OutputDifference {
+  private static final long ABSENT = 0;
+
+  private final int old;
+  private final Handover plan;
+  private final Comparison comparison;
+
+  /** The position of each row's last recent change in the old output. */
+  private final KeyIndexes.Index positions;
+
+  /** The offset of each row's last change that {@link #find} has output. */
+  private final KeyIndexes.Index found;
+
+  /** Each row's digest in the old output, and in the lowest bit whether the new one differs. */
+  private final KeyIndexes.Index digests;
+
+  OutputDifference(int old, Handover plan, KeyIndexes indexes) {
+    this.old = old;
+    this.plan = plan;
+    // The comparison with the ledger covers all differences.
+    this.comparison = plan.allRows() ? Comparison.NONE : plan.alignment().comparison();
+    this.positions = indexes.open();
+    this.found = indexes.open();
+    this.digests = indexes.open();
+  }
+
+  /** Whether {@link #differs} can hold for rows without a recent change. */
+  boolean compares() {
+    return comparison != Comparison.NONE;
+  }
+
+  /** Reads both outputs, and passes on each change that follows its row's last old one. */
+  Pass find(Consumer<Change> output, Supplier<Pass> next) {
+    Supplier<Pass> readNew =
+        () ->
+            new Pass(
+                plan.target(),
+                compares() ? 0 : plan.alignment().newSince(),
+                plan.newStart(),
+                false,
+                change -> visitNew(change, output),
+                next);
+    return new Pass(
+        old,
+        compares() ? 0 : plan.alignment().oldSince(),
+        plan.oldEnd(),
+        false,
+        this::visitOld,
+        readNew);
+  }
+
+  private void visitOld(Change change) {
+    if (compares()) {
+      digests.put(change.row(), digest(change) | (change.deleted() ? 0 : 1));
+    }
+    if (change.offset() >= plan.alignment().oldSince() && !change.snapshot()) {
+      positions.put(change.row(), plan.alignment().order().of(change));
+    }
+  }
+
+  private void visitNew(Change change, Consumer<Change> output) {
+    if (compares()) {
+      long before = digests.get(change.row()).orElse(ABSENT) & ~1L;
+      digests.put(change.row(), before | (before == digest(change) ? 0 : 1));
+    }
+    if (change.offset() >= plan.alignment().newSince() && !change.snapshot() && isLater(change)) {
+      found.put(change.row(), change.offset());
+      output.accept(change);
+    }
+  }
+
+  private boolean isLater(Change change) {
+    long position = plan.alignment().order().of(change);
+    return found.get(change.row()).isPresent()
+        || positions.get(change.row()).map(last -> last > 0 && position > last).orElse(true);
+  }
+
+  /** Even, and {@link #ABSENT} only for a deletion. */
+  private long digest(Change change) {
+    if (change.deleted()) {
+      return ABSENT;
+    }
+    long body =
+        comparison == Comparison.ROWS
+            ? Hashing.sha256().hashBytes(change.body().toByteArray()).asLong()
+            : 0;
+    return (body | 2) & ~1L;
+  }
+
+  /** Whether the row of a change differs between the ends of the outputs. */
+  boolean differs(Change change) {
+    return compares() && (digests.get(change.row()).orElse(ABSENT) & 1) == 1;
+  }
+
+  /** Whether {@link #find} has output this change. */
+  boolean wasFound(Change change) {
+    return found.get(change.row()).filter(offset -> offset == change.offset()).isPresent();
+  }
+
+  void close() {
+    positions.close();
+    found.close();
+    digests.close();
+  }
+}

@@ -1,0 +1,121 @@
+package io.byssus.sinks.webhook;
+
+import io.byssus.definitions.DefinitionName;
+import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.sinks.SinkSpec;
+import io.byssus.sinks.WebhookSpec;
+import io.byssus.sinks.delivery.Alignment.Comparison;
+import io.byssus.sinks.delivery.HandoverPlanner.Shape;
+import io.byssus.sinks.tracking.TableTails;
+import io.byssus.tables.ChangeSourceSpec;
+import io.byssus.tables.DerivedTable;
+import io.byssus.tables.TableGeneration;
+import io.byssus.tables.TableInput;
+import io.byssus.tables.TableName;
+import io.byssus.tables.TablePatterns;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** All generations that a webhook's generation reads, directly or not, with their read tables. */
+final class GenerationInputs {
+  private final TableGeneration sink;
+  private final ReplayerContext context;
+  private final Map<TableGeneration, Set<TableName>> tables = new HashMap<>();
+
+  /** Fetches the generations from the control plane. */
+  GenerationInputs(TableGeneration sink, ReplayerContext context) {
+    this.sink = sink;
+    this.context = context;
+    add(sink);
+  }
+
+  private void add(TableGeneration reader) {
+    for (TableInput input : ((DerivedTable) reader.spec()).inputTables()) {
+      TableGeneration generation =
+          TableGeneration.fetch(
+              context.client().definitions(), input.from(), reader.inputs().get(input.from()));
+      boolean added = tables.computeIfAbsent(generation, any -> new HashSet<>()).add(input.table());
+      if (added && input.isDerived()) {
+        add(generation);
+      }
+    }
+  }
+
+  TableGeneration sink() {
+    return sink;
+  }
+
+  /** The change sources that another generation of the sink does not read. */
+  Map<TableGeneration, Set<TableName>> sourcesNotIn(GenerationInputs other) {
+    Map<TableGeneration, Set<TableName>> sources = new HashMap<>(tables);
+    sources
+        .keySet()
+        .removeIf(
+            one ->
+                TableInput.isDerived(one.definition())
+                    || other.tables.keySet().stream().anyMatch(it -> it.number() == one.number()));
+    return sources;
+  }
+
+  /** The change source, if the sink reads a captured table. */
+  Optional<TableGeneration> directSource() {
+    DefinitionName from = ((SinkSpec) sink.spec()).from();
+    return tables.keySet().stream()
+        .filter(one -> one.definition().equals(from) && !TableInput.isDerived(from))
+        .findFirst();
+  }
+
+  /** Empty unless the rows follow from the databases' current rows, and all schemas are known. */
+  Optional<Shape> shape(TableTails tails) {
+    var spec = (SinkSpec) sink.spec();
+    Set<List<?>> inputs = new HashSet<>();
+    Comparison comparison = Comparison.ROWS;
+    long sinceMs = 0;
+    for (Map.Entry<TableGeneration, Set<TableName>> input : tables.entrySet()) {
+      DefinitionName name = input.getKey().definition();
+      Object definition = input.getKey().spec();
+      if (definition instanceof DerivedTable derived) {
+        DerivedTable.Reproduced reproduced = derived.reproduced();
+        if (reproduced == DerivedTable.Reproduced.KEYS && name.equals(spec.from())) {
+          comparison = Comparison.KEYS;
+        } else if (reproduced != DerivedTable.Reproduced.ROWS) {
+          return Optional.empty();
+        }
+        inputs.add(List.of(name, derived));
+        continue;
+      }
+      var source = (ChangeSourceSpec) definition;
+      for (TableName table : input.getValue()) {
+        Optional<TableTails.Schema> schema =
+            tails.schema(
+                new TableInput(name, table).topic(context.clusterName(), input.getKey().number()));
+        if (schema.isEmpty()) {
+          return Optional.empty();
+        }
+        sinceMs = Math.max(sinceMs, schema.get().sinceMs());
+        inputs.add(
+            List.of(
+                name,
+                table,
+                schema.get().digest(),
+                of(table, source.leftOut()),
+                of(table, source.masked())));
+      }
+    }
+    Map<String, Object> body = ((WebhookSpec) spec.target()).body();
+    return Optional.of(new Shape(comparison, List.of(spec.inputTables(), body, inputs), sinceMs));
+  }
+
+  /** The patterns of the form {@code DATABASE.TABLE.COLUMN} that concern a table. */
+  private static Set<String> of(TableName table, List<String> columns) {
+    List<String> matching = new ArrayList<>(columns);
+    matching.removeIf(
+        one -> !new TablePatterns(List.of(one.substring(0, one.lastIndexOf('.')))).match(table));
+    return Set.copyOf(matching);
+  }
+}
