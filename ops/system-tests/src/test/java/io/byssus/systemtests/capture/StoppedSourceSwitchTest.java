@@ -43,9 +43,9 @@ final class StoppedSourceSwitchTest {
   private static final List<String> SINKS = List.of("on-table", "on-view", "on-segment");
   private static final String SOURCE =
       """
-      {apiVersion: byssus/v1, kind: ChangeSource, metadata: {name: depot}, spec: {partitions: %d,
+      {apiVersion: byssus/v1, kind: ChangeSource, metadata: {name: depot}, spec: {partitions: 2,
         tables: [public.*],
-        postgresql: {address: '127.0.0.1:%d', database: shop, user: %s, passwordFile: db}}}
+        postgresql: {address: '127.0.0.1:%d', database: shop, user: capture, passwordFile: db}}}
       """;
   private static final String RUNNING_SOURCE =
       """
@@ -93,11 +93,16 @@ final class StoppedSourceSwitchTest {
           config -> config.withNodes(1, 1, 1).withEmbedded(NodeRole.values()).withReplayers(1),
           cluster -> {
             Path data = cluster.directory().resolve("postgresql");
-            try (var database = PostgresProcess.start(postgres, data, FreePorts.nextUntilExit());
-                ByssusClient opened = cluster.client().build()) {
+            try (ByssusClient opened = cluster.client().build()) {
               client = opened;
-              start(cluster, database, "http://127.0.0.1:" + loopback.getPort());
-              checkSwitch(cluster, database);
+              try (var first = PostgresProcess.start(postgres, data, FreePorts.nextUntilExit())) {
+                start(cluster, first, "http://127.0.0.1:" + loopback.getPort());
+              }
+              long stoppedMs = CLOCK.millis();
+              try (var moved = PostgresProcess.start(postgres, data, FreePorts.nextUntilExit())) {
+                checkSwitch(moved);
+                checkWarnings(cluster, stoppedMs);
+              }
             }
           });
     } finally {
@@ -121,7 +126,7 @@ final class StoppedSourceSwitchTest {
         .apply(
             String.join(
                 "---\n",
-                SOURCE.formatted(1, database.port(), PostgresProcess.CAPTURE_USER),
+                SOURCE.formatted(database.port()),
                 RUNNING_SOURCE.formatted(1),
                 READERS.formatted(url)));
     awaitServing();
@@ -129,23 +134,17 @@ final class StoppedSourceSwitchTest {
     awaitReceived(all("row.created 101"));
   }
 
-  private void checkSwitch(TestCluster cluster, PostgresProcess database) throws Exception {
-    database.administer(
-        "ALTER ROLE capture NOLOGIN",
-        "CREATE ROLE renewed LOGIN REPLICATION PASSWORD '%s' IN ROLE app, capture"
-            .formatted(PostgresProcess.CAPTURE_PASSWORD),
-        "SELECT pg_terminate_backend(pid, 10000) FROM pg_stat_activity WHERE usename = 'capture'");
-    long stoppedMs = CLOCK.millis();
+  /** The new server lacks the slot, so the source is rebuilt, and the old one has no database. */
+  private void checkSwitch(PostgresProcess database) throws Exception {
+    database.administer("SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots");
     database.execute(
         "INSERT INTO parcels VALUES (102, 'new')",
         "UPDATE parcels SET state = 'sent' WHERE id = 1",
         "DELETE FROM parcels WHERE id = 2");
-    client
-        .definitions()
-        .apply(
-            SOURCE.formatted(2, database.port(), "renewed")
-                + "---\n"
-                + RUNNING_SOURCE.formatted(2));
+    client.definitions().apply(SOURCE.formatted(database.port()));
+    client.definitions().apply(RUNNING_SOURCE.formatted(2));
+    await(
+        "the rebuild", () -> client.definitions().get("Sink", "on-table").generations().size() > 1);
     awaitServing();
     database.execute(
         "INSERT INTO parcels VALUES (103, 'new')", "DELETE FROM parcels WHERE id = 103");
@@ -161,7 +160,9 @@ final class StoppedSourceSwitchTest {
     // A view or a segment may skip a brief state.
     received.removeIf(request -> request.endsWith(" 103") && !request.startsWith("on-table"));
     assertEquals(expected, new TreeSet<>(received));
+  }
 
+  private void checkWarnings(TestCluster cluster, long stoppedMs) throws IOException {
     String replayer = cluster.processes().nodes(NodeRole.REPLAYER).get(0);
     cluster.processes().stop(replayer, Duration.ofMinutes(1));
     await("the end of the old reports", () -> warnings("Sink", "on-table").isEmpty());

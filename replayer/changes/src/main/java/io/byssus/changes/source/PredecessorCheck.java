@@ -29,6 +29,10 @@ final class PredecessorCheck implements AutoCloseable {
   private static final Duration STEP = Duration.ofMillis(200);
   private static final Duration STOPPED_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration CATCH_UP_TIMEOUT = Duration.ofMinutes(3);
+
+  /** Capture of an earlier format may not respond to probes. */
+  private static final int PROBE_FORMAT = 4;
+
   private static final String REASON =
       "generation %d was stopped or behind when it was replaced, so subscribers and Iceberg tables"
           + " of changes may get only the resulting rows, as part of a snapshot";
@@ -116,14 +120,20 @@ final class PredecessorCheck implements AutoCloseable {
         .distinct()
         .flatMap(warning -> SkippedChanges.parse(warning).stream())
         .forEach(store::addWarning);
+    if (context.client().admin().describeCluster().format() < PROBE_FORMAT) {
+      return true;
+    }
     long startMs = CLOCK.millis();
     var source = TableGeneration.of(generation.definition(), old);
     progress = "waiting for generation %d to read the database's log".formatted(old.number());
     try (Topics topics = context.kafka().topics(context.clusterName());
         var wait = new SourceWait(source, Set.of(), topics, context)) {
+      long activeMs = startMs;
       while (!wait.step()) {
-        Duration timeout = wait.isStopped() ? STOPPED_TIMEOUT : CATCH_UP_TIMEOUT;
-        if (CLOCK.millis() - startMs >= timeout.toMillis()) {
+        long nowMs = CLOCK.millis();
+        activeMs = wait.isStopped() ? activeMs : nowMs;
+        if (nowMs - activeMs >= STOPPED_TIMEOUT.toMillis()
+            || nowMs - startMs >= CATCH_UP_TIMEOUT.toMillis()) {
           long fromMs = Math.min(wait.completeUntilMs(), startMs);
           store.addWarning(new SkippedChanges(fromMs, startMs, REASON.formatted(old.number())));
           break;

@@ -7,13 +7,15 @@ package io.byssus.sinks.delivery;
  * @param newSince from this offset on, each change that only the new output has is sent
  */
 public record Alignment(long oldSince, long newSince, Order order, Comparison comparison) {
-  /** The {@link Change.Position} that orders a row's changes in both outputs. */
+  /** What orders a row's changes in both outputs. */
   public enum Order {
     NONE,
     /** Both generations read one topic. */
     INPUT,
     /** Both read a table that two generations of a source capture from one server. */
-    LOG;
+    LOG,
+    /** As {@link #LOG}, but from two servers, whose logs have only the commit times in common. */
+    TIME;
 
     /** Positive, or 0 if it is unknown. */
     long of(Change change) {
@@ -21,6 +23,7 @@ public record Alignment(long oldSince, long newSince, Order order, Comparison co
         case NONE -> 0;
         case INPUT -> change.position().input();
         case LOG -> change.position().log();
+        case TIME -> change.timeMs();
       };
     }
   }

@@ -176,7 +176,7 @@ public final class HandoverPlanner {
     order = outputs.order();
     comparison = compareShapes();
     // An earlier generation also has changes from before the old one's first load.
-    sendsAll = gap.isPresent() && order == Order.LOG && to > from;
+    sendsAll = gap.isPresent() && (order == Order.LOG || order == Order.TIME) && to > from;
     boolean sinceLoad = sendsAll || (gap.isPresent() && comparison != Comparison.ROWS);
     newRecent = sinceLoad ? outputs.loadEnds(to) : ends.get(1);
     return true;

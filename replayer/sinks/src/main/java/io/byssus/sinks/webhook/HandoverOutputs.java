@@ -10,6 +10,7 @@ import io.byssus.sinks.tracking.SourceWait;
 import io.byssus.sinks.tracking.TableTails;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.TableGeneration;
+import io.byssus.tables.origin.Origin;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Collections;
@@ -121,9 +122,14 @@ final class HandoverOutputs implements HandoverPlanner.Outputs, AutoCloseable {
     }
     List<?> servers =
         directSources().stream()
-            .map(source -> ((ChangeSourceSpec) source.spec()).origin().describe())
+            .map(source -> ((ChangeSourceSpec) source.spec()).origin())
+            .filter(Origin::hasCommits)
+            .map(Origin::describe)
             .toList();
-    return servers.size() == 2 && servers.get(0).equals(servers.get(1)) ? Order.LOG : Order.NONE;
+    if (servers.size() < 2) {
+      return Order.NONE;
+    }
+    return servers.get(0).equals(servers.get(1)) ? Order.LOG : Order.TIME;
   }
 
   private boolean readSameTable() {
