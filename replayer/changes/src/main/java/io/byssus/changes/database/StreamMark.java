@@ -10,6 +10,7 @@ import org.apache.kafka.connect.source.SourceRecord;
 /** A record of a {@link ChangeStream} that reports its progress. It is ordered with the changes. */
 public final class StreamMark extends SourceRecord {
   private final List<TableName> tables;
+  private String omission;
 
   private StreamMark(Map<String, ?> partition, Map<String, ?> offset, List<TableName> tables) {
     super(partition, offset, "marks", null, null);
@@ -30,6 +31,23 @@ public final class StreamMark extends SourceRecord {
   /** Stores an offset without a change. Each one writes a record to Kafka. */
   public static StreamMark heartbeat(Map<String, ?> partition, Map<String, ?> offset) {
     return new StreamMark(partition, offset, null);
+  }
+
+  /**
+   * Reports that the stream continues, but that the log may omit some of the changes until now.
+   *
+   * @param reason the cause, for users
+   */
+  public static StreamMark incomplete(
+      Map<String, ?> partition, Map<String, ?> offset, String reason) {
+    StreamMark mark = heartbeat(partition, offset);
+    mark.omission = reason;
+    return mark;
+  }
+
+  /** The reason of an {@link #incomplete} mark. */
+  public Optional<String> omission() {
+    return Optional.ofNullable(omission);
   }
 
   /** The tables of a stream that has started; empty for a heartbeat. */

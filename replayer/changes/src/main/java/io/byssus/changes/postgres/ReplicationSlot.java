@@ -108,7 +108,7 @@ final class ReplicationSlot {
     return WalHistory.current(session, settings.publicationName());
   }
 
-  /** Returns why the slot cannot supply exactly the changes after an offset. */
+  /** Returns why the slot cannot supply the changes after an offset. */
   Optional<String> obstacle(Session session, WalOffset offset) throws SQLException {
     State state = state(session).orElse(null);
     String slot = "replication slot " + name;
@@ -118,9 +118,10 @@ final class ReplicationSlot {
     if (state.lost) {
       return Optional.of(slot + " was invalidated; check max_slot_wal_keep_size");
     }
-    if (!WalHistory.contains(settings, history(session), offset)) {
+    String history = WalHistory.withOptionsOf(offset.history(), history(session));
+    if (!WalHistory.contains(settings, history, offset)) {
       return Optional.of(
-          "the server was replaced or restored without all captured changes, or publication %s was changed"
+          "the server was replaced or restored without all captured changes, or publication %s was dropped"
               .formatted(settings.publicationName()));
     }
     if (state.end < offset.lsn()) {

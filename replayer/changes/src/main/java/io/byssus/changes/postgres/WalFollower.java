@@ -65,6 +65,7 @@ final class WalFollower implements AutoCloseable {
   private WalOffset offset;
   private boolean closed;
   private boolean unmarked;
+  private boolean incomplete;
   private long markedLsn;
   private long connectedAt = System.nanoTime();
   private long nextHeartbeat = System.nanoTime();
@@ -106,6 +107,7 @@ final class WalFollower implements AutoCloseable {
     // The reader checks the history after this, so a concurrent change is never adopted.
     String history = slot.history(session);
     reader = new WalReader(replication, slot, settings.publicationName(), session, offset);
+    incomplete = WalHistory.hasOtherOptions(settings, history, offset);
     offset = offset.in(history);
     buffer = new EventBuffer(reader);
     keepalive = new SenderKeepalive(settings, replication, reader);
@@ -120,6 +122,10 @@ final class WalFollower implements AutoCloseable {
       }
     } catch (SQLException e) {
       throw reader.cause(e);
+    }
+    if (incomplete) {
+      incomplete = false;
+      records.add(StreamMark.incomplete(partition, offset.toMap(), "the publication was altered"));
     }
     if (queue.isEmpty()) {
       fillQueue();

@@ -54,6 +54,21 @@ final class WalHistory {
     }
   }
 
+  /** Gives a history the options of a stored one, if both have the same server and publication. */
+  static String withOptionsOf(String stored, String history) {
+    String publication = stored.substring(TIMELINE_DIGITS, stored.lastIndexOf('/') + 1);
+    return history.startsWith(publication, TIMELINE_DIGITS)
+        ? history.substring(0, TIMELINE_DIGITS) + stored.substring(TIMELINE_DIGITS)
+        : history;
+  }
+
+  /** Whether the publication's options have changed since an offset from which the slot resumes. */
+  static boolean hasOtherOptions(PostgresSettings settings, String history, WalOffset offset)
+      throws SQLException {
+    String timeline = offset.history().substring(0, TIMELINE_DIGITS);
+    return !contains(settings, timeline + history.substring(TIMELINE_DIGITS), offset);
+  }
+
   /** Returns the LSN at which an ancestor in a timeline history file ends; -1 if it is absent. */
   private static long end(String file, int ancestor) {
     return file.lines()

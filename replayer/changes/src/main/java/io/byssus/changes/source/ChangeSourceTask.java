@@ -18,7 +18,6 @@ import io.byssus.runtime.FaultPoint;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeTopics;
-import io.byssus.tables.ControlRecords;
 import io.byssus.tables.TableName;
 import io.debezium.DebeziumException;
 import java.time.Clock;
@@ -255,7 +254,7 @@ public final class ChangeSourceTask extends SourceTask {
         changes.isAway()
             ? Optional.of(server.name() + " is not responding; capture resumes when it does")
             : changes.waitingFor());
-    status.captured(records.stream().filter(ChangeSourceTask::isChange).count());
+    status.captured(TopicRecords.changes(records));
     FaultPoint.SLOW_CONSUMER.delay(topics.source(), records.size());
     return records.isEmpty() ? null : records;
   }
@@ -263,10 +262,6 @@ public final class ChangeSourceTask extends SourceTask {
   /** Whether the stream has found its start. */
   private boolean isFollowing() {
     return position != null && !position.containsKey(SNAPSHOT);
-  }
-
-  private static boolean isChange(SourceRecord record) {
-    return ControlRecords.isChange((byte[]) record.key(), (byte[]) record.value());
   }
 
   /** Fails the task, unless a request for all tables waits behind an unreadable part of the log. */
@@ -367,6 +362,7 @@ public final class ChangeSourceTask extends SourceTask {
       cuts.committed(records.size());
     } else if (record instanceof StreamMark mark) {
       mark.started().ifPresent(found -> load(found, records));
+      mark.omission().ifPresent(why -> missed.omitted(why, topics.tables(), at(position), records));
       out.position(at(position), records);
     } else if (record instanceof ColumnNotice notice) {
       tables.columns(notice, at(position), records);

@@ -4,6 +4,7 @@ import com.google.common.base.Ascii;
 import io.byssus.changes.database.ChangeStream;
 import io.byssus.changes.source.TopicRecords.Position;
 import io.byssus.clustermap.health.SkippedChanges;
+import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.TableName;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -11,6 +12,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.storage.OffsetStorageReader;
 import org.slf4j.Logger;
@@ -31,6 +33,10 @@ final class MissedChanges {
   private static final Logger log = LoggerFactory.getLogger(MissedChanges.class);
   private static final int MAX_GAPS = 5;
   private static final int MAX_REASON_LENGTH = 600;
+  private static final String READ_AGAIN = "all tables were read again, because ";
+
+  /** A stream captures further changes until it detects that the log omits some. */
+  private static final long DETECTION_MILLIS = 60_000;
 
   private final Map<String, ?> key;
   private final TopicRecords out;
@@ -89,11 +95,23 @@ final class MissedChanges {
   void started(Collection<TableName> tables, Position position, List<SourceRecord> records) {
     long now = clock.millis();
     if (abandoned != null) {
-      String reason = "all tables were read again, because " + abandoned;
-      add(new SkippedChanges(capturedMillis, now, reason), tables, position, records);
+      add(
+          new SkippedChanges(capturedMillis, now, READ_AGAIN + abandoned),
+          tables,
+          position,
+          records);
     }
     abandoned = null;
     capturedMillis = now;
+  }
+
+  /** Reports that the log may omit changes until now, and requests a snapshot of all tables. */
+  void omitted(
+      String cause, Collection<TableName> tables, Position position, List<SourceRecord> records) {
+    long from = Math.max(0, capturedMillis - DETECTION_MILLIS);
+    add(new SkippedChanges(from, clock.millis(), READ_AGAIN + cause), tables, position, records);
+    out.request(
+        new SnapshotRequest(Optional.empty(), List.of()), RequestReader.OWN, position, records);
   }
 
   /** Reports a gap of some tables. */

@@ -165,6 +165,13 @@ final class TopicRecords {
     }
   }
 
+  /** Counts the changes of rows among some records. */
+  static long changes(List<SourceRecord> records) {
+    return records.stream()
+        .filter(r -> ControlRecords.isChange((byte[]) r.key(), (byte[]) r.value()))
+        .count();
+  }
+
   private static SourceRecord copy(SourceRecord r, Position position) {
     return record(r.topic(), r.kafkaPartition(), (byte[]) r.key(), (byte[]) r.value(), position);
   }

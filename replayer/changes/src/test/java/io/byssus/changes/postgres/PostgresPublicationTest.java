@@ -157,7 +157,10 @@ class PostgresPublicationTest {
       mirrors.until(() -> assertContains(mirrors.failures, "does not publish delete, truncate"));
       server.administer(
           "ALTER PUBLICATION operations SET (publish = 'insert, update, delete, truncate')");
+      server.execute("UPDATE operations.a SET id = 2");
       assertEquals(1, mirrors.awaitEqual(server, "operations.a"));
+      assertEquals(List.of("u{\"id\":2}", "d{\"id\":1}"), mirrors.changes("operations.a"));
+      assertContains(mirrors.capture.gaps(), "the publication was altered");
 
       mirrors.capture.stopTask();
       server.execute(
