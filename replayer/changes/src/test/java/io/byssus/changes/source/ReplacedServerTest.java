@@ -265,15 +265,14 @@ class ReplacedServerTest {
       MirroredTable table = createTable(server, capture);
       capture.stopTask();
       server.execute(insert(2), "DELETE FROM shop.t WHERE id = 2", insert(3));
-      server.execute(
-          "SET sql_log_bin = 0",
-          "DELETE FROM shop.t WHERE id = 1",
-          "CREATE TABLE shop.unlogged(id INT PRIMARY KEY) SELECT 1 AS id");
+      server.execute("SET sql_log_bin = 0", "DELETE FROM shop.t WHERE id = 1");
       capture.request(all);
       table.awaitSnapshots(2);
       assertEquals(List.of("{\"id\":2}", "{\"id\":3}"), table.inserts());
       assertEquals(List.of("{\"id\":2}", "{\"id\":1}"), table.deletes());
-      capture.until(r -> r.isEnd() && r.table().table().equals("unlogged"));
+      server.execute("SET sql_log_bin = 0", "CREATE TABLE shop.unlogged(id INT PRIMARY KEY)");
+      capture.request(all);
+      new MirroredTable(capture, "shop", "unlogged").awaitSnapshots(1);
       assertEquals(List.of(), capture.gaps());
 
       capture.stopTask();

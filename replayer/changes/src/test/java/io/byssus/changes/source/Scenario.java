@@ -129,7 +129,7 @@ final class Scenario implements AutoCloseable {
     return warnings;
   }
 
-  /** The changes of a table that came from the binlog, as the operation and the row. */
+  /** The changes of a table, as the operation and the row. The delete of a snapshot has no row. */
   List<String> changes(String table) throws IOException {
     List<String> changes = new ArrayList<>();
     for (Capture.Written record : written) {

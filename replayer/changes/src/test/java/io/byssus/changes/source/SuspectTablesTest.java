@@ -118,7 +118,10 @@ class SuspectTablesTest {
         List.of("c{\"id\":1,\"a\":4294967295}", "c{\"b\":\"b\",\"id\":2,\"a\":2}"),
         db.changes("grown"));
     assertEquals(List.of("u{\"v\":8,\"id\":1}"), db.changes("keyed"));
-    assertEquals(List.of("c{\"id\":10,\"z\":10}"), db.changes("replaced"));
+    // The snapshot deletes the row of the earlier table, before or after the insert.
+    assertEquals(
+        List.of("c{\"id\":10,\"z\":10}", "dnull"),
+        db.changes("replaced").stream().sorted().toList());
     assertEquals(
         List.of(
             "c{\"id\":\"1\",\"t\":\"" + "ä".repeat(500) + "\",\"v\":\"" + "ö".repeat(300) + "\"}",
