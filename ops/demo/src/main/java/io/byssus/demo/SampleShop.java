@@ -28,7 +28,7 @@ public final class SampleShop implements SamplePlugin {
   private static final String SQL =
       """
       CREATE OR REPLACE USER capture IDENTIFIED BY '%s';
-      GRANT SELECT, RELOAD, SHOW DATABASES, REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO capture;
+      GRANT SELECT, SHOW DATABASES, REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO capture;
       CREATE OR REPLACE DATABASE shop CHARACTER SET utf8mb4;
       USE shop;
       CREATE TABLE customers (customer_id INT PRIMARY KEY, name VARCHAR(80), email VARCHAR(80) UNIQUE);

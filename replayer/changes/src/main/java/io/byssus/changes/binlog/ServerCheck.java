@@ -80,6 +80,7 @@ final class ServerCheck {
     }
     String rights = granted.toString();
     List<String> missing = new ArrayList<>();
+    boolean lacksReload = false;
     if (!rights.contains("ALL PRIVILEGES")) {
       if (!rights.contains("REPLICATION SLAVE")) {
         missing.add("REPLICATION SLAVE");
@@ -87,9 +88,10 @@ final class ServerCheck {
       if (!rights.contains("BINLOG MONITOR") && !rights.contains("REPLICATION CLIENT")) {
         missing.add("REPLICATION CLIENT");
       }
-      if (!rights.contains("RELOAD") && !rights.contains("LOCK TABLES")) {
-        missing.add("RELOAD");
-      }
+      lacksReload =
+          !rights.contains("RELOAD")
+              && new ServerState(statement.getConnection()).isMySql()
+              && !VisibleCommits.canSeeCommits(statement);
     }
     if (!missing.isEmpty()) {
       problems.add(
@@ -99,6 +101,12 @@ final class ServerCheck {
               + String.join(", ", missing)
               + " ON *.* TO "
               + account(statement));
+    }
+    if (lacksReload) {
+      problems.add(
+          DatabaseCheck.NO_SNAPSHOTS
+              + "user '%s' can neither see commits in performance_schema nor flush the binlog; execute: GRANT RELOAD ON *.* TO %s"
+                  .formatted(user, account(statement)));
     }
   }
 

@@ -86,7 +86,7 @@ final class TableCheck {
       throws SQLException {
     // Without a binlog or the right to read it, the query would fail.
     BinlogFilter filter =
-        result.problems().isEmpty() ? filter(statement) : new BinlogFilter("", "");
+        result.serverProblems().isEmpty() ? filter(statement) : new BinlogFilter("", "");
     var check = new TableCheck(statement, config, filter);
     List<Pattern> wanted = patterns(config, "table.include.list");
     List<TableId> all = Catalog.tables(statement);

@@ -115,7 +115,8 @@ final class VisibleCommits {
     }
   }
 
-  private static boolean canSeeCommits(Statement statement) throws SQLException {
+  /** Whether {@link #await} works without a flush, which needs the privilege RELOAD. */
+  static boolean canSeeCommits(Statement statement) throws SQLException {
     try {
       values(statement, COMMITS_IN_FLIGHT);
       return !values(statement, LOCKS_ARE_INSTRUMENTED).isEmpty();

@@ -36,6 +36,9 @@ public record DatabaseCheck(
       NO_MATCH
           + "; check the names and 'exclude', or GRANT SELECT on the tables to the database user";
 
+  /** The start of a problem that prevents snapshots, but does not stop a running capture. */
+  public static final String NO_SNAPSHOTS = "snapshots cannot start, because ";
+
   /** Stands between the name of an unreachable database and the driver's message. */
   public static final String NO_CONNECTION = " cannot be queried, because the connection failed: ";
 
@@ -75,12 +78,16 @@ public record DatabaseCheck(
     }
   }
 
-  /** The problems without those of single tables, which do not stop a running capture. */
+  /**
+   * The problems without those of single tables and of snapshots, which do not stop a running
+   * capture.
+   */
   public List<String> serverProblems() {
     return problems.stream()
         .filter(
             p ->
                 !p.startsWith(NO_MATCH)
+                    && !p.startsWith(NO_SNAPSHOTS)
                     && leftOut.values().stream().noneMatch(why -> why.contains(p)))
         .toList();
   }

@@ -4,10 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.changes.database.DatabaseCheck;
+import io.byssus.mariadb.DatabaseServer;
 import io.byssus.mariadb.EmbeddedMariaDb;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.TableName;
+import io.byssus.tables.mysql.DatabaseConnection.Engine;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -16,6 +18,8 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("integration")
 class DatabaseCheckTest {
@@ -56,8 +60,47 @@ class DatabaseCheckTest {
   void missingRightsComeWithTheStatementThatGrantsThem() {
     database.execute("CREATE USER weak", "GRANT SELECT ON *.* TO weak");
     assertProblem(
-        "GRANT REPLICATION SLAVE, REPLICATION CLIENT, RELOAD ON *.* TO 'weak'",
+        "GRANT REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO 'weak'",
         Map.of("database.user", "weak", "database.password", ""));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"MARIADB, minimal.*", "MYSQL, *.*"})
+  void captureNeedsNeitherReloadNorLockTables(Engine engine, String readable) throws Exception {
+    DatabaseServer server = Servers.of(engine);
+    server.execute(
+        "CREATE DATABASE minimal",
+        "CREATE TABLE minimal.t(id INT PRIMARY KEY) SELECT 1 AS id",
+        "CREATE USER minimal IDENTIFIED BY '" + DatabaseServer.CAPTURE_PASSWORD + "'",
+        "GRANT REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO minimal",
+        "GRANT SELECT ON " + readable + " TO minimal");
+    try (var capture = Capture.of("minimal-" + server.port(), Capture.spec(server, "minimal.t"))) {
+      capture.config().put("database.user", "minimal");
+      var table = new MirroredTable(capture, "minimal", "t");
+      table.awaitSnapshots(1);
+      server.execute("INSERT INTO minimal.t VALUES (2)");
+      table.awaitEqual(server);
+    }
+  }
+
+  @Test
+  void lockTablesDoesNotReplaceReloadIfMySqlsCommitsAreInvisible() {
+    DatabaseServer mysql = Servers.mysql();
+    mysql.execute(
+        "CREATE DATABASE blind",
+        "CREATE TABLE blind.t(id INT PRIMARY KEY)",
+        "CREATE USER blind",
+        "GRANT LOCK TABLES, REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO blind",
+        "GRANT SELECT ON blind.* TO blind");
+    Map<String, String> login =
+        Map.of(
+            "database.port", "" + mysql.port(), "database.user", "blind", "database.password", "");
+    DatabaseCheck check = check(login, "blind.t");
+    String problem = check.problems().get(0);
+    assertTrue(problem.endsWith("execute: GRANT RELOAD ON *.* TO 'blind'"), problem);
+    assertEquals(List.of(), check.serverProblems(), "a running capture continues");
+    mysql.execute(problem.substring(problem.indexOf("GRANT ")));
+    assertEquals(List.of(), check(login, "blind.t").problems());
   }
 
   @Test
