@@ -25,12 +25,12 @@ public final class FaultProxy implements AutoCloseable {
   private static final int BACKLOG = 128;
 
   private final ProxyLoop loop;
-  private final InetSocketAddress target;
   private final ServerSocketChannel listener;
   private final int port;
   // From here on all belongs to the loop's thread.
   private final Set<Link> links = new LinkedHashSet<>();
   private final Map<Direction, Passage> passages = new EnumMap<>(Direction.class);
+  private InetSocketAddress target;
   private boolean cut;
 
   FaultProxy(ProxyLoop loop, InetSocketAddress listen, InetSocketAddress target)
@@ -93,6 +93,11 @@ public final class FaultProxy implements AutoCloseable {
             links.forEach(link -> link.change(direction, Passage.DROP));
           }
         });
+  }
+
+  /** Leads new connections to another target. Open connections stay, as after a DNS change. */
+  public void redirect(InetSocketAddress next) {
+    loop.run(() -> target = next);
   }
 
   /** Lets everything pass again. */

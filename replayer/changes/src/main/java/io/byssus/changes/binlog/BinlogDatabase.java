@@ -100,7 +100,7 @@ public final class BinlogDatabase implements Database {
     try (Connection connection = connect();
         Statement statement = connection.createStatement()) {
       ServerCheck.run(statement, config.get("database.user"), result);
-      if (usesTls(config) && result.problems().isEmpty()) {
+      if (usesTls(config) && result.serverProblems().isEmpty()) {
         // MariaDB's driver also accepts an untrusted certificate if the password vouches for it.
         FileStamps.read(Configuration.from(config), new ServerState(connection).binlogEnd().file());
       }
@@ -171,7 +171,14 @@ public final class BinlogDatabase implements Database {
         e);
   }
 
-  private String unreachable(SQLException e) {
+  /** Whether a connection has failed because of the login or of TLS. */
+  boolean isRejection(SQLException e) {
+    return e.getErrorCode() == ACCESS_DENIED
+        || (usesTls(config) && TLS_FAILURE.matcher(String.valueOf(e.getMessage())).find());
+  }
+
+  /** Describes a failure to connect, with the next step if there is one. */
+  String unreachable(SQLException e) {
     String database = name();
     String message = String.valueOf(e.getMessage());
     if (e.getErrorCode() == TLS_REQUIRED) {

@@ -243,6 +243,7 @@ final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetC
             config.getServiceRegistry().tryGetService(DebeziumHeaderProducer.class));
     progress = new BinlogProgress(() -> errorHandler.getProducerThrowable() != null);
     binlog.registerLifecycleListener(progress);
+    server.watch(binlog);
     var metrics =
         new MariaDbStreamingChangeEventSourceMetrics(
             taskContext, queue, metadata, schema::dataCollectionIds, binlog);
@@ -371,7 +372,7 @@ final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetC
     ServerConnections.close(connection);
     ServerConnections.close(secondConnection);
     if (schema != null) {
-      server.closeProbes();
+      server.stop();
       schema.close();
     }
   }

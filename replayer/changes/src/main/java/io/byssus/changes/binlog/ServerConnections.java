@@ -2,6 +2,11 @@ package io.byssus.changes.binlog;
 
 import static io.byssus.changes.database.ChangeStream.RECONNECT_PAUSE;
 
+import com.github.shyiko.mysql.binlog.BinaryLogClient;
+import com.github.shyiko.mysql.binlog.event.EventHeader;
+import com.github.shyiko.mysql.binlog.event.EventType;
+import io.byssus.changes.binlog.ServerState.Identity;
+import io.byssus.changes.database.AddressCheck;
 import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.LogEnd;
 import io.byssus.tables.mysql.DatabaseConnection;
@@ -14,6 +19,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -29,8 +35,6 @@ final class ServerConnections {
   /** For each session that reads rows, because the server's default may allow dirty reads. */
   static final String READ_COMMITTED = "SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED";
 
-  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(30);
-
   /** Shorter than the time after which the server ends an idle session. */
   private static final Duration PROBE_IDLE_TIMEOUT = Duration.ofSeconds(3);
 
@@ -38,7 +42,9 @@ final class ServerConnections {
 
   private final Configuration jdbc;
   private final MariaDbConnectorConfig config;
-  private final AtomicReference<String> serverId = new AtomicReference<>();
+  private final BinlogDatabase database;
+  private final AddressCheck address;
+  private final AtomicReference<Identity> identity = new AtomicReference<>();
   private volatile String moved;
   private ExactConnection probes;
   private long probedAt;
@@ -47,6 +53,32 @@ final class ServerConnections {
   ServerConnections(Configuration jdbc, MariaDbConnectorConfig config) {
     this.jdbc = jdbc;
     this.config = config;
+    database = new BinlogDatabase(jdbc.asMap());
+    address = new AddressCheck(jdbc.getString("database.hostname"), this::verifyAddress);
+  }
+
+  /**
+   * Starts to check the address, and makes a binlog client fail if it reaches another server. A
+   * connection of {@link #open} must have been used, and the client must not be connected yet.
+   */
+  void watch(BinaryLogClient binlog) {
+    address.start();
+    binlog.registerEventListener(
+        event -> {
+          EventHeader header = event.getHeader();
+          // The sender creates this event itself. All others have the id of their first server.
+          boolean artificial =
+              header.getEventType() == EventType.ROTATE && header.getTimestamp() == 0;
+          if (artificial && header.getServerId() != identity.get().serverId()) {
+            throw new ConnectException(moved(new Identity(header.getServerId(), "")));
+          }
+        });
+  }
+
+  private void verifyAddress() throws SQLException {
+    try (Connection connection = database.connect()) {
+      verify(connection);
+    }
   }
 
   /** Creates a connection, which connects on first use. */
@@ -59,7 +91,7 @@ final class ServerConnections {
       public synchronized Connection connection(boolean initialize) throws SQLException {
         Connection current = super.connection(initialize);
         if (current != verified) {
-          verify(new ServerState(current).id());
+          verify(current);
           try (Statement session = current.createStatement()) {
             session.execute("SET " + DatabaseConnection.TIMEOUTS);
           }
@@ -82,14 +114,21 @@ final class ServerConnections {
       String offset = end.file() + ":" + end.offset();
       return new LogEnd(
           gtids.isEmpty() ? List.of(offset) : List.of(offset, gtids),
-          barrier.apply(end)::isReached);
+          barrier.apply(end)::isReached,
+          Optional.of(address));
     } catch (SQLException e) {
       closeProbes();
       throw BinlogDatabase.failure(e);
     }
   }
 
-  void closeProbes() {
+  /** Ends the checks of the address, and closes the connection of {@link #end}. */
+  void stop() {
+    address.close();
+    closeProbes();
+  }
+
+  private void closeProbes() {
     close(probes);
     probes = null;
   }
@@ -126,13 +165,23 @@ final class ServerConnections {
     }
   }
 
-  private void verify(String id) throws SQLException {
-    if (!serverId.compareAndSet(null, id) && !serverId.get().equals(id)) {
-      moved =
-          "the server at the database's address has changed: it has server_id %s instead of %s; capture reconnects"
-              .formatted(id, serverId.get());
-      throw new SQLException(moved);
+  private void verify(Connection connection) throws SQLException {
+    Identity found = new ServerState(connection).identity();
+    if (!identity.compareAndSet(null, found) && !identity.get().equals(found)) {
+      throw new SQLException(moved(found));
     }
+  }
+
+  /** Records that a connection has reached another server, and returns the message. */
+  private String moved(Identity found) {
+    Identity own = identity.get();
+    String difference =
+        found.serverId() == own.serverId()
+            ? "it is %s instead of %s".formatted(found.instance(), own.instance())
+            : "it has server_id %d instead of %d".formatted(found.serverId(), own.serverId());
+    moved =
+        "the server at the database's address has changed: " + difference + "; capture reconnects";
+    return moved;
   }
 
   /**
@@ -144,10 +193,10 @@ final class ServerConnections {
     if (System.nanoTime() - probedAt > PROBE_IDLE_TIMEOUT.toNanos()) {
       closeProbes();
     }
-    if (System.nanoTime() - checkedAt > (lost ? RECONNECT_PAUSE : CHECK_INTERVAL).toNanos()) {
+    if (lost && System.nanoTime() - checkedAt > RECONNECT_PAUSE.toNanos()) {
       boolean reachable = isReachable();
       checkedAt = System.nanoTime();
-      if (lost && reachable) {
+      if (reachable) {
         // The server would resend the last transaction; a new task skips the rows already written.
         throw new ConnectException("the connection to the binlog was lost");
       }
@@ -155,11 +204,16 @@ final class ServerConnections {
     if (moved != null) {
       throw new ConnectException(moved);
     }
+    SQLException failure = address.failure().orElse(null);
+    if (failure != null && address.isAwaited() && database.isRejection(failure)) {
+      // Only a new task reads the password and the certificates again.
+      throw new ConnectException(database.unreachable(failure));
+    }
   }
 
   private boolean isReachable() {
-    try (ExactConnection probe = open()) {
-      probe.connection();
+    try {
+      verifyAddress();
       return true;
     } catch (SQLException e) {
       return !Catalog.isDisconnect(e);

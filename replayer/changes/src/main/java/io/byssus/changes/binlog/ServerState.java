@@ -22,6 +22,23 @@ record ServerState(Connection connection) {
     return value("SELECT @@server_id");
   }
 
+  /**
+   * Identifies a server. Unrelated servers, copies and the nodes of a Galera cluster often share a
+   * {@code server_id}, so {@code instance} has the host name, the port and MySQL's UUID.
+   */
+  record Identity(long serverId, String instance) {}
+
+  Identity identity() throws SQLException {
+    try (Statement statement = connection.createStatement();
+        ResultSet row =
+            statement.executeQuery(
+                "SELECT @@server_id, CONCAT_WS(':', @@hostname, @@port /*!80000 , @@server_uuid"
+                    + " */)")) {
+      row.next();
+      return new Identity(row.getLong(1), row.getString(2));
+    }
+  }
+
   /** The position after the last transaction in the binlog. */
   BinlogPosition binlogEnd() throws SQLException {
     List<String> status = binlogStatus();

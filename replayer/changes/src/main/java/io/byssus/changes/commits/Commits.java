@@ -60,6 +60,12 @@ record Commits(
             + " binlog position (binlog.000003:1542)");
   }
 
+  /** Whether the result of a round that began before the call includes these commits. */
+  boolean wereIncludedIn(Map<String, List<String>> ends) {
+    return !now
+        && positions.stream().allMatch(one -> one.getValue().wasIncludedIn(ends.get(one.getKey())));
+  }
+
   /**
    * Describes the first position that lies beyond the end of its database's log.
    *

@@ -64,6 +64,25 @@ record DatabasePosition(Notation notation, String text) {
     };
   }
 
+  /**
+   * Whether a log that may have been replaced since includes this position. Only GTIDs show that,
+   * because a new primary can use the other positions again for its own commits.
+   */
+  boolean wasIncludedIn(List<String> ends) {
+    return switch (notation) {
+      case LSN, BINLOG -> false;
+      case MYSQL_GTIDS -> isIncludedIn(ends);
+      case MARIADB_GTIDS ->
+          isIncludedIn(ends)
+              && ends.stream().anyMatch(end -> origins(end).containsAll(origins(text)));
+    };
+  }
+
+  /** The domain and the server of each MariaDB GTID. */
+  private static List<String> origins(String gtids) {
+    return List.of(gtids.replaceAll("-\\d+(?=,|$)", "").split(",", -1));
+  }
+
   /** The name of a binlog without its number; empty for other notations. */
   private String baseName() {
     return text.substring(0, text.lastIndexOf('.') + 1);

@@ -49,7 +49,7 @@ final class WaitLoop {
 
   /** Adds a caller, who ends its wait by completing the result. Thread-safe. */
   void add(Commits commits, CompletableFuture<Void> result) {
-    if (!commits.now() && recent().filter(ends -> commits.beyond(ends).isEmpty()).isPresent()) {
+    if (recent().filter(commits::wereIncludedIn).isPresent()) {
       result.complete(null);
     } else {
       var caller = new Caller(commits, result);

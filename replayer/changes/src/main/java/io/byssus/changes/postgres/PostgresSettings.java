@@ -152,6 +152,11 @@ public final class PostgresSettings {
     return Session.of(origin.connect(config::get));
   }
 
+  /** Opens a connection for one quick query. */
+  Connection connectBriefly() throws SQLException {
+    return origin.connect(config::get, Map.of("socketTimeout", "10"));
+  }
+
   /** Opens a connection for the replication protocol. */
   Connection connectForReplication() throws SQLException {
     return origin.connect(

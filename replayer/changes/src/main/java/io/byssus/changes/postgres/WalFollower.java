@@ -1,5 +1,6 @@
 package io.byssus.changes.postgres;
 
+import io.byssus.changes.database.AddressCheck;
 import io.byssus.changes.database.ChangeStream;
 import io.byssus.changes.database.ColumnNotice;
 import io.byssus.changes.database.CommitMark;
@@ -39,7 +40,6 @@ import org.postgresql.replication.LogSequenceNumber;
 final class WalFollower implements AutoCloseable {
   private static final int MAX_BYTES = 4 << 20;
   private static final long HEARTBEAT_NANOS = TimeUnit.SECONDS.toNanos(1);
-  private static final long RECONNECT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private final PostgresSettings settings;
   private final Map<String, String> partition;
@@ -52,6 +52,7 @@ final class WalFollower implements AutoCloseable {
   private Connection replication;
   private WalReader reader;
   private SenderKeepalive keepalive;
+  private AddressCheck address;
   private Optional<String> absentStandby = Optional.empty();
   private TableTracker tracker;
   private Changes changes;
@@ -67,7 +68,6 @@ final class WalFollower implements AutoCloseable {
   private boolean unmarked;
   private boolean incomplete;
   private long markedLsn;
-  private long connectedAt = System.nanoTime();
   private long nextHeartbeat = System.nanoTime();
   private volatile long heartbeat;
   private volatile long confirmable;
@@ -111,12 +111,14 @@ final class WalFollower implements AutoCloseable {
     offset = offset.in(history);
     buffer = new EventBuffer(reader);
     keepalive = new SenderKeepalive(settings, replication, reader);
+    address = ServerAddress.watch(settings, session);
   }
 
   /** Adds the next records. After a failure, they must be discarded and the follower closed. */
   void poll(List<SourceRecord> records) throws SQLException, DivergedException {
     try {
       reader.confirm(confirmable);
+      ServerAddress.require(address, settings);
       if (publication.isDue()) {
         pollCatalog();
       }
@@ -247,12 +249,6 @@ final class WalFollower implements AutoCloseable {
   }
 
   private void pollCatalog() throws SQLException {
-    if (System.nanoTime() - connectedAt > RECONNECT_NANOS) {
-      // The address may lead to another server by now.
-      session.close();
-      session = settings.connect();
-      connectedAt = System.nanoTime();
-    }
     verify(session);
     ServerCheck.synchronousStandbys(session)
         .ifPresent(
@@ -294,7 +290,8 @@ final class WalFollower implements AutoCloseable {
     long lsn =
         session.quickly(
             () -> passive ? ReplicationSlot.flushed(session) : ReplicationSlot.mark(session));
-    return new LogEnd(List.of(LogSequenceNumber.valueOf(lsn).asString()), taken -> hasPassed(lsn));
+    String position = LogSequenceNumber.valueOf(lsn).asString();
+    return new LogEnd(List.of(position), taken -> hasPassed(lsn), Optional.of(address));
   }
 
   boolean isSkipping(TableName table) {
@@ -388,6 +385,9 @@ final class WalFollower implements AutoCloseable {
     closed = true;
     if (keepalive != null) {
       keepalive.close();
+    }
+    if (address != null) {
+      address.close();
     }
     Session.disconnect(replication);
     if (session != null) {

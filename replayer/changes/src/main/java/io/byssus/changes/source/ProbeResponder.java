@@ -16,13 +16,15 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Decides when a {@link Probe} is complete: the stream has passed the end that the database's log
- * had after the probe's arrival, and the snapshots that those commits need have ended. Snapshots
- * that later commits need do not delay it. Not thread-safe.
+ * had after the probe's arrival, the source's address has led to the stream's server since then,
+ * and the snapshots that those commits need have ended. Snapshots that later commits need do not
+ * delay it. Not thread-safe.
  */
 final class ProbeResponder {
   private static final Logger log = LoggerFactory.getLogger(ProbeResponder.class);
@@ -41,6 +43,7 @@ final class ProbeResponder {
   private static final class Pending {
     final Probe probe;
     final LogEnd end;
+    final Supplier<Optional<String>> addressObstacle;
     long repeatedAt;
     boolean reportDue;
     boolean reached;
@@ -54,6 +57,8 @@ final class ProbeResponder {
     Pending(Probe probe, LogEnd end, long now) {
       this.probe = probe;
       this.end = end;
+      this.addressObstacle =
+          end.address().map(check -> check.request(probe.passive())).orElse(Optional::empty);
       this.repeatedAt = now;
     }
   }
@@ -146,6 +151,10 @@ final class ProbeResponder {
     List<TableName> tables = one.probe.tables().stream().map(Probe.Table::name).toList();
     if (!one.reached) {
       return Optional.of(Probe.BEHIND + " up to " + one.end.positions().get(0));
+    }
+    Optional<String> unconfirmed = one.addressObstacle.get();
+    if (unconfirmed.isPresent()) {
+      return unconfirmed;
     }
     Optional<TableName> leftOut = tables.stream().filter(status::isLeftOut).findFirst();
     if (leftOut.isPresent()) {

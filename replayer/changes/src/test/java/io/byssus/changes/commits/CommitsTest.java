@@ -1,5 +1,6 @@
 package io.byssus.changes.commits;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -73,5 +74,24 @@ class CommitsTest {
     assertTrue(of("").now() && of("NOW").now());
     assertTrue(Commits.of(AwaitCommitRequest.newBuilder().setNamespace("orders").build()).now());
     assertFalse(of("0/1").now());
+    assertFalse(of("now").wereIncludedIn(Map.of("shop", List.of("0-1-10"))));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "0/10 | 0/9 | false",
+        "binlog.000003:900 | binlog.000001:900 | false",
+        "0-1-10,3-2-4 | 0-2-9 | false",
+        "0-1-10,3-2-4 | 0-1-11 | false",
+        "0-1-10,3-2-4 | 0-1-9 | true",
+        "0-1-10,3-2-4 | 3-2-4,0-1-9 | true",
+        A + ":1-10 | " + B + ":1 | false",
+        A + ":1-10 | " + A + ":1-9 | true"
+      })
+  void anEarlierRoundIncludesNoPositionThatANewPrimaryCouldHaveReported(
+      String end, String position, boolean included) {
+    assertEquals(included, of(position).wereIncludedIn(Map.of("shop", List.of(end))));
   }
 }

@@ -7,10 +7,16 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.changes.source.SentProbe;
 import io.byssus.databases.PostgresProcess;
 import io.byssus.ports.FreePorts;
+import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.testkit.Program;
+import io.byssus.testkit.proxy.FaultProxy;
+import io.byssus.testkit.proxy.ProxyLoop;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -21,6 +27,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Failover slots and upgrades, which need a recent server. */
 @Tag("slow")
@@ -81,6 +89,42 @@ class PostgresFailoverTest {
     assertEquals(snapshots, mirrors.snapshots(TABLE));
     assertEquals(List.of(), mirrors.capture.parts().get(0).getWarningsList());
     assertTrue(mirrors.records.toString().contains("\"timeline\":2"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aProbeAfterASwitchOverWaitsForTheNewPrimary(boolean passive) throws Exception {
+    copyToStandby();
+    startStandby();
+    try (var loop = new ProxyLoop();
+        FaultProxy address = loop.open(local(0), local(server.port()))) {
+      mirrors.close();
+      mirrors =
+          new Mirrors(
+              new ChangeSourceSpec(
+                  Mirrors.origin(address.port()), List.of(TABLE), List.of(), List.of(), 2));
+      synchronizeSlot();
+      var before = new SentProbe(mirrors.capture, TABLE, passive);
+      mirrors.until(() -> assertTrue(before.isComplete()));
+
+      // The former primary could still complete the probe, because its standby is connected.
+      address.redirect(local(standby.port()));
+      var after = new SentProbe(mirrors.capture, TABLE, passive);
+      mirrors.until(() -> assertTrue(after.isComplete() || !mirrors.failures.isEmpty()));
+      assertFalse(after.isComplete());
+
+      standby.administer("SELECT pg_promote()");
+      standby.execute("INSERT INTO orders VALUES (2)");
+      mirrors.until(() -> assertTrue(after.isComplete()));
+      assertEquals(List.of("c{\"id\":2}"), mirrors.changes(TABLE));
+      assertEquals(1, mirrors.snapshots(TABLE));
+      mirrors.close();
+      mirrors = null;
+    }
+  }
+
+  private static InetSocketAddress local(int port) {
+    return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
   }
 
   @Test

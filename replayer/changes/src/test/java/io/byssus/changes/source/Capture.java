@@ -12,9 +12,11 @@ import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.internal.v1.ConnectionCheck;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.tables.CaptureJson;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.Cut;
+import io.byssus.tables.Probe;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.TableName;
 import io.byssus.tables.mysql.DatabaseConnection;
@@ -74,6 +76,8 @@ public final class Capture implements AutoCloseable {
 
   /** Receives each cut. */
   public Consumer<Cut> onCut = cut -> {};
+
+  Consumer<byte[]> onPosition = value -> {};
 
   /** A capture of these tables from the shared server into topics of its own. */
   public static Capture of(String name, ChangeSourceSpec spec) {
@@ -229,6 +233,10 @@ public final class Capture implements AutoCloseable {
     producer.send(new ProducerRecord<>(topics.requests(), request.toJson())).get();
   }
 
+  void send(Probe probe) throws Exception {
+    producer.send(new ProducerRecord<>(topics.probes(), CaptureJson.write(probe))).get();
+  }
+
   /** Requests cuts of some tables, and returns their topics. */
   public List<String> requestCuts(String... tables) throws Exception {
     List<String> names = Stream.of(tables).map(TableName::parse).map(topics::topic).toList();
@@ -300,6 +308,8 @@ public final class Capture implements AutoCloseable {
         task.commitRecord(record, Futures.getUnchecked(sent.get(i)));
       } else if (record.topic().equals(topics.cuts())) {
         onCut.accept(Cut.fromJson((byte[]) record.value()));
+      } else if (record.topic().equals(topics.positions())) {
+        onPosition.accept((byte[]) record.value());
       }
     }
     for (SourceRecord record : records) {

@@ -1,5 +1,7 @@
 package io.byssus.changes.source;
 
+import static io.byssus.changes.source.Replication.awaitRow;
+import static io.byssus.changes.source.Replication.replicate;
 import static io.byssus.proto.internal.v1.ConnectionCheck.CONNECTION_CHECK_OTHER_DATABASE;
 import static io.byssus.proto.internal.v1.ConnectionCheck.CONNECTION_CHECK_PASSED;
 import static org.awaitility.Awaitility.await;
@@ -9,11 +11,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.byssus.mariadb.DatabaseServer;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.mysql.DatabaseConnection.Engine;
+import io.byssus.testkit.proxy.FaultProxy;
+import io.byssus.testkit.proxy.ProxyLoop;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
-import java.sql.SQLSyntaxErrorException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
@@ -77,6 +82,41 @@ class ReplacedServerTest {
       replica.execute(insert(9));
       table.awaitEqual(replica);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"MARIADB, false", "MARIADB, true", "MYSQL, false"})
+  void aProbeAfterASwitchOverWaitsForTheNewPrimary(Engine engine, boolean passive)
+      throws Exception {
+    try (DatabaseServer primary = start(engine, "primary", 0, 1, true);
+        DatabaseServer replica = start(engine, "replica", 0, 2, true);
+        var loop = new ProxyLoop();
+        FaultProxy address = loop.open(local(0), local(primary.port()));
+        Capture capture = capture(primary)) {
+      capture.config().put("database.port", String.valueOf(address.port()));
+      replicate(engine, primary, replica, true);
+      MirroredTable table = createTable(primary, capture);
+      awaitRow(replica, 1);
+      awaitProbe(table, new SentProbe(capture, "shop.t", passive));
+
+      replica.execute("STOP REPLICA", "RESET REPLICA ALL", insert(2));
+      address.redirect(local(replica.port()));
+      awaitProbe(table, new SentProbe(capture, "shop.t", passive));
+      assertEquals(List.of("{\"id\":2}"), table.inserts());
+      assertEquals(1, table.snapshots());
+    }
+  }
+
+  private static void awaitProbe(MirroredTable table, SentProbe probe) {
+    await()
+        .atMost(Duration.ofSeconds(90))
+        .pollInSameThread()
+        .pollInterval(Duration.ofMillis(1))
+        .until(() -> table.poll().isEmpty() && probe.isComplete());
+  }
+
+  private static InetSocketAddress local(int port) {
+    return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
   }
 
   @ParameterizedTest
@@ -327,24 +367,6 @@ class ReplacedServerTest {
     return Servers.start(engine, folder.resolve(name), port, options.toArray(String[]::new));
   }
 
-  private static void replicate(
-      Engine engine, DatabaseServer primary, DatabaseServer replica, boolean gtids) {
-    // The primary's binlog creates it.
-    replica.execute("SET sql_log_bin = 0", "DROP USER " + DatabaseServer.CAPTURE_USER);
-    if (engine == Engine.MARIADB) {
-      replica.execute(
-          "RESET MASTER",
-          "CHANGE MASTER TO MASTER_HOST='127.0.0.1', MASTER_USER='root', MASTER_SSL=0,"
-              + " MASTER_USE_GTID=slave_pos, MASTER_PORT="
-              + primary.port());
-    } else {
-      replica.execute(
-          "CHANGE REPLICATION SOURCE TO SOURCE_HOST='127.0.0.1', SOURCE_USER='root', SOURCE_AUTO_POSITION=%d, SOURCE_PORT=%d"
-              .formatted(gtids ? 1 : 0, primary.port()));
-    }
-    replica.execute("START REPLICA");
-  }
-
   private static Capture capture(DatabaseServer server) {
     return Capture.of("replaced-" + SOURCES.incrementAndGet(), Capture.spec(server, "shop.*"));
   }
@@ -361,20 +383,6 @@ class ReplacedServerTest {
 
   private static String insert(int id) {
     return "INSERT INTO shop.t (id) VALUES (" + id + ")";
-  }
-
-  private static void awaitRow(DatabaseServer server, int id) {
-    await()
-        .atMost(Duration.ofSeconds(30))
-        .ignoreExceptionsInstanceOf(SQLSyntaxErrorException.class)
-        .until(
-            () -> {
-              try (Connection connection = server.connect();
-                  Statement statement = connection.createStatement();
-                  ResultSet row = statement.executeQuery("SELECT 1 FROM shop.t WHERE id = " + id)) {
-                return row.next();
-              }
-            });
   }
 
   private static String status(Capture capture) {
