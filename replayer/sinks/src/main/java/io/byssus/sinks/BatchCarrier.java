@@ -1,5 +1,6 @@
 package io.byssus.sinks;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -28,31 +29,34 @@ final class BatchCarrier {
    */
   CompletableFuture<Void> carry(
       TablePartition from, PartitionBatch batch, List<ConsumerRecord<byte[], byte[]>> records) {
+    List<RefusedRow> refused = new ArrayList<>();
     CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
     for (PartitionBatch.Step step : batch.steps()) {
-      done = done.thenCompose(earlier -> take(from, step, records));
+      if (step instanceof PartitionBatch.Remove remove) {
+        done = done.thenCompose(earlier -> target.sweep(from, remove.sweep()));
+      } else if (step instanceof PartitionBatch.Write write) {
+        done =
+            done.thenCompose(earlier -> target.write(from, write.changes()))
+                .thenAccept(refused::addAll);
+      }
     }
-    return done;
-  }
-
-  private CompletableFuture<Void> take(
-      TablePartition from, PartitionBatch.Step step, List<ConsumerRecord<byte[], byte[]>> records) {
-    if (step instanceof PartitionBatch.Remove remove) {
-      return target.sweep(from, remove.sweep());
-    }
-    if (step instanceof PartitionBatch.Write write) {
-      return target.write(from, write.changes()).thenCompose(refused -> bury(refused, records));
-    }
-    PartitionBatch.Unreadable unreadable = (PartitionBatch.Unreadable) step;
-    return bury(records, unreadable.offset(), unreadable.why());
+    // Dead letters come last, because every retry of a failed step would repeat them.
+    return done.thenCompose(written -> bury(batch, refused, records))
+        .thenCompose(buried -> discard(from, refused));
   }
 
   private CompletableFuture<Void> bury(
-      List<RefusedRow> refused, List<ConsumerRecord<byte[], byte[]>> records) {
-    return CompletableFuture.allOf(
-        refused.stream()
-            .map(one -> bury(records, one.row().offset(), one.why()))
-            .toArray(CompletableFuture[]::new));
+      PartitionBatch batch,
+      List<RefusedRow> refused,
+      List<ConsumerRecord<byte[], byte[]>> records) {
+    List<CompletableFuture<Void>> letters = new ArrayList<>();
+    for (PartitionBatch.Step step : batch.steps()) {
+      if (step instanceof PartitionBatch.Unreadable unreadable) {
+        letters.add(bury(records, unreadable.offset(), unreadable.why()));
+      }
+    }
+    refused.forEach(one -> letters.add(bury(records, one.row().offset(), one.why())));
+    return CompletableFuture.allOf(letters.toArray(CompletableFuture[]::new));
   }
 
   private CompletableFuture<Void> bury(
@@ -60,5 +64,14 @@ final class BatchCarrier {
     return deadLetters.append(
         records.stream().filter(record -> record.offset() == offset).findFirst().orElseThrow(),
         why);
+  }
+
+  /** Follows the dead letters, because a repeated write may lose against this deletion. */
+  private CompletableFuture<Void> discard(TablePartition from, List<RefusedRow> refused) {
+    List<RowChange> rejected =
+        refused.stream().filter(RefusedRow::byTarget).map(RefusedRow::row).toList();
+    return rejected.isEmpty()
+        ? CompletableFuture.completedFuture(null)
+        : target.discard(from, rejected);
   }
 }

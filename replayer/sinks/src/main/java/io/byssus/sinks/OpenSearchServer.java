@@ -8,6 +8,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Map;
@@ -19,12 +20,27 @@ import java.util.function.UnaryOperator;
 
 /** An OpenSearch, asked over HTTP; connects when it is first used. Thread-safe. */
 final class OpenSearchServer {
+  static final int TOO_MANY_REQUESTS = 429;
+
   private static final Duration CONNECT_LIMIT = Duration.ofSeconds(5);
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
   private final String url;
   private final Supplier<Optional<String>> login;
   private final HttpClient http;
+  private final SearchThrottle throttle = new SearchThrottle();
+
+  /** OpenSearch, or a proxy, has responded with an unexpected status. */
+  static final class StatusException extends IllegalStateException {
+    private static final long serialVersionUID = 1;
+
+    final int status;
+
+    StatusException(int status, String message) {
+      super(message);
+      this.status = status;
+    }
+  }
 
   /** What it answers: a status of HTTP, and a JSON object. */
   record Answer(int status, Map<String, Object> body) {
@@ -55,6 +71,10 @@ final class OpenSearchServer {
     this.http = builder.build();
   }
 
+  SearchThrottle throttle() {
+    return throttle;
+  }
+
   /**
    * Makes a call.
    *
@@ -75,6 +95,11 @@ final class OpenSearchServer {
   }
 
   private CompletableFuture<HttpResponse<byte[]>> send(String method, String path, byte[] json) {
+    Optional<String> pause = throttle.pause();
+    // These deletions release scrolls and indexes, and so reduce the load.
+    if (pause.isPresent() && !method.equals("DELETE")) {
+      return CompletableFuture.failedFuture(new IllegalStateException(pause.get()));
+    }
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(url + path))
             .header("Content-Type", "application/json")
@@ -109,14 +134,21 @@ final class OpenSearchServer {
       body = JsonValues.readObject(answer.body());
     } catch (IllegalArgumentException e) {
       // Such as the page of a proxy.
-      throw new IllegalStateException(
-          "OpenSearch at " + url + " returned " + status + " without JSON", e);
+      throw failure(answer, " without JSON");
     }
     if (status / 100 != 2 && !allowed.contains(status)) {
-      throw new IllegalStateException(
-          "OpenSearch at " + url + " returned " + status + ": " + reason(body.get("error")));
+      throw failure(answer, ": " + reason(body.get("error")));
     }
     return new Answer(status, body);
+  }
+
+  private StatusException failure(HttpResponse<byte[]> answer, String detail) {
+    String message = "OpenSearch at " + url + " returned " + answer.statusCode() + detail;
+    long retryAfterMs = HttpCalls.retryAfterMs(answer.headers(), Clock.systemUTC()).orElse(0L);
+    if (answer.statusCode() == TOO_MANY_REQUESTS || retryAfterMs > 0) {
+      throttle.slowDown(retryAfterMs, message);
+    }
+    return new StatusException(answer.statusCode(), message);
   }
 
   /** Why something failed, in OpenSearch's words. */

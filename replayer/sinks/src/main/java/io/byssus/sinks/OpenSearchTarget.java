@@ -6,7 +6,6 @@ import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.model.XxHash64;
 import io.byssus.tables.TableName;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,15 +31,6 @@ final class OpenSearchTarget implements SinkTarget {
   private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final String PREFIX = "byssus-";
   private static final String OWNER = "table_";
-  private static final String DELETES = "index.gc_deletes";
-  private static final Pattern TIME = Pattern.compile("([0-9]{1,15})(ms|s|m|h|d)");
-  private static final Map<String, Duration> UNITS =
-      Map.of(
-          "ms", Duration.ofMillis(1),
-          "s", Duration.ofSeconds(1),
-          "m", Duration.ofMinutes(1),
-          "h", Duration.ofHours(1),
-          "d", Duration.ofDays(1));
 
   private final OpenSearchServer server;
   private final Supplier<Ownership> ownership;
@@ -49,7 +39,7 @@ final class OpenSearchTarget implements SinkTarget {
   /** The prefix of the aliases through which this generation writes. */
   private final String writes;
 
-  private final Duration rememberDeletes;
+  private final DeleteRetention retention;
   private final boolean derived;
   private final Function<TableName, String> aliases;
   private final Map<TableName, CompletableFuture<SearchIndex>> indexes = new ConcurrentHashMap<>();
@@ -58,7 +48,6 @@ final class OpenSearchTarget implements SinkTarget {
   private volatile String problem = "";
 
   /**
-   * @param rememberDeletes longer than a sink can pause
    * @param aliases under which each table is served
    * @param derived whether the tables consist of results
    */
@@ -66,7 +55,7 @@ final class OpenSearchTarget implements SinkTarget {
       OpenSearchServer server,
       int generation,
       Supplier<Ownership> ownership,
-      Duration rememberDeletes,
+      DeleteRetention retention,
       Function<TableName, String> aliases,
       boolean derived) {
     this.server = server;
@@ -76,7 +65,7 @@ final class OpenSearchTarget implements SinkTarget {
     String number = "-" + Integer.toUnsignedString(generation);
     this.suffix = number + tag;
     this.writes = PREFIX + now.creatorName(generation) + tag + number + "-";
-    this.rememberDeletes = rememberDeletes;
+    this.retention = retention;
     this.aliases = aliases;
     this.derived = derived;
   }
@@ -88,7 +77,9 @@ final class OpenSearchTarget implements SinkTarget {
         new OpenSearchServer(target, context.secrets()),
         names.generation(),
         context.ownership(),
-        target.rememberDeletes(),
+        new DeleteRetention(
+            target.rememberDeletes(),
+            () -> context.client().admin().describeCluster().format() >= DeleteRetention.FORMAT),
         table -> spec.served(names.sink(), table),
         spec.derived().isPresent());
   }
@@ -96,6 +87,11 @@ final class OpenSearchTarget implements SinkTarget {
   @Override
   public CompletableFuture<List<RefusedRow>> write(TablePartition from, RowChanges changes) {
     return index(from).thenCompose(index -> index.write(changes.latest()));
+  }
+
+  @Override
+  public CompletableFuture<Void> discard(TablePartition from, List<RowChange> rejected) {
+    return index(from).thenCompose(index -> index.delete(rejected));
   }
 
   @Override
@@ -119,7 +115,7 @@ final class OpenSearchTarget implements SinkTarget {
     if (!from.begun()) {
       Map<String, Object> wanted =
           Map.of(
-              "settings", Map.of(DELETES, rememberDeletes.toSeconds() + "s"),
+              "settings", retention.settings(),
               "aliases", Map.of(alias, Map.of(), owner(from.table()), Map.of()));
       OpenSearchServer.Answer created = server.ask("PUT", "/" + name, wanted, 400);
       if (created.status() == 400 && !exists(created)) {
@@ -130,7 +126,7 @@ final class OpenSearchTarget implements SinkTarget {
                 + OpenSearchServer.reason(created.body().get("error")));
       }
     }
-    check(index, name);
+    retention.check(server, name);
     checkOwner(from.table(), name);
     return index;
   }
@@ -162,30 +158,6 @@ final class OpenSearchTarget implements SinkTarget {
   private static boolean exists(OpenSearchServer.Answer created) {
     return created.body().get("error") instanceof Map<?, ?> error
         && "resource_already_exists_exception".equals(error.get("type"));
-  }
-
-  /** Where deletions are forgotten too soon, a repeated write brings deleted documents back. */
-  private void check(SearchIndex index, String name) {
-    OpenSearchServer.Answer found =
-        server.ask("GET", "/" + name + "/_settings/" + DELETES + "?flat_settings", Map.of(), 404);
-    if (!found.found()) {
-      throw index.deleted();
-    }
-    Object settings =
-        found.body().get(name) instanceof Map<?, ?> own ? own.get("settings") : Map.of();
-    Object value = ((Map<?, ?>) settings).get(DELETES);
-    Matcher time = TIME.matcher(value == null ? "60s" : value.toString());
-    Duration remembered =
-        time.matches()
-            ? UNITS.get(time.group(2)).multipliedBy(Long.parseLong(time.group(1)))
-            : Duration.ZERO;
-    if (remembered.compareTo(rememberDeletes) < 0) {
-      throw new IllegalStateException(
-          String.format(
-              "index %s remembers deletions for only %s, so a repeated write could restore deleted"
-                  + " documents: set its %s to %ds, or lower rememberDeletes in the sink",
-              name, time.group(), DELETES, rememberDeletes.toSeconds()));
-    }
   }
 
   /** Reads this generation's index of a table. */
@@ -223,6 +195,7 @@ final class OpenSearchTarget implements SinkTarget {
   private void look(Set<TableName> tables) {
     try {
       tables.stream().map(aliases).forEach(this::lead);
+      tables.forEach(table -> retention.shorten(server, name(aliases.apply(table))));
       problem = "";
     } catch (RuntimeException e) {
       problem = String.valueOf((e.getCause() == null ? e : e.getCause()).getMessage());

@@ -99,12 +99,13 @@ record RedisWriter(
       int position = ((Long) result).intValue();
       String why =
           position > 0
-              ? "holds a value that this sink did not write; delete it, then replay the dead"
-                  + " letters"
+              ? "holds a value that this sink did not write; delete that key"
               : "belongs to another row; change the sink's 'key' expression so that each row has a"
                   + " different Redis key";
       int row = Math.abs(position) - 1;
-      refused.add(new RefusedRow(sent.get(row), "the Redis key '" + keys.get(row) + "' " + why));
+      refused.add(
+          new RefusedRow(
+              sent.get(row), "the Redis key '" + keys.get(row) + "' " + why, position > 0));
     }
   }
 

@@ -62,7 +62,9 @@ final class SearchCopy implements OutsideCopy {
   private Optional<ByteString> source(JsonParser parser, byte[] response) throws IOException {
     Map<String, ByteString> objects = new HashMap<>();
     boolean found = false;
-    parser.nextToken();
+    if (parser.nextToken() != JsonToken.START_OBJECT) {
+      throw new IOException("it has fewer documents than requested");
+    }
     for (String field = parser.nextFieldName(); field != null; field = parser.nextFieldName()) {
       JsonToken value = parser.nextToken();
       found |= field.equals("found") && value == JsonToken.VALUE_TRUE;

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * An index of OpenSearch that holds a table's rows, or the documents of a view.
@@ -23,8 +23,9 @@ final class SearchIndex {
   static final int MAX_ID_BYTES = 512;
   private static final int MOST_CALL_BYTES = 5 << 20;
 
+  private static final int BAD_REQUEST = 400;
   private static final int CONFLICT = 409;
-  private static final int BAD_DOCUMENT = 400;
+  private static final int TOO_LARGE = 413;
   private static final ByteString END = ByteString.copyFromUtf8("\n");
 
   /** Each item's status stands in the answer, so that they can be counted. */
@@ -32,15 +33,8 @@ final class SearchIndex {
       "filter_path=errors,items.*.status,items.*.error.type,items.*.error.reason,"
           + "items.*.error.caused_by,items.delete._index";
 
-  /** The errors that one document causes by its content. All others stall the sink. */
-  private static final Pattern DOCUMENT_ERROR_TYPES =
-      Pattern.compile("(mapper_parsing|document_parsing|strict_dynamic_mapping|mapper)_exception");
-
-  /** The same, among the errors that OpenSearch reports as an illegal argument. */
-  private static final Pattern DOCUMENT_ERROR_REASONS =
-      Pattern.compile(
-          "immense term|cannot be changed from type|can't merge a non object mapping"
-              + "|Limit of (total fields|mapping depth|nested fields)|DocValuesField .* too large");
+  /** After this many single documents in a row, a rejected request is not split any further. */
+  private static final int MAX_REJECTED_REQUESTS = 16;
 
   private final OpenSearchServer server;
   private final String name;
@@ -74,7 +68,7 @@ final class SearchIndex {
     }
   }
 
-  /** Brings rows up to date; returns those that OpenSearch does not take. */
+  /** Brings rows up to date; returns those that were not written. */
   CompletableFuture<List<RefusedRow>> write(List<RowChange> rows) {
     List<RefusedRow> refused = new ArrayList<>();
     List<Operation> operations = new ArrayList<>();
@@ -98,13 +92,12 @@ final class SearchIndex {
       operations.add(Operation.of(row, versionRule));
     }
     return send(operations)
-        .thenCompose(
-            bad -> {
-              refused.addAll(bad);
-              // An older state must not stay in their place.
-              return send(bad.stream().map(one -> Operation.deletion(one.row())).toList());
-            })
-        .thenApply(none -> List.copyOf(refused));
+        .thenApply(rejected -> Stream.concat(refused.stream(), rejected.stream()).toList());
+  }
+
+  /** Deletes the documents of rows, unless they have later versions. */
+  CompletableFuture<Void> delete(List<RowChange> rows) {
+    return send(rows.stream().map(Operation::deletion).toList()).thenAccept(none -> {});
   }
 
   private static ByteString action(String what, RowChange row, String rule) {
@@ -113,70 +106,113 @@ final class SearchIndex {
     return ByteString.copyFrom(JsonValues.write(action)).concat(END);
   }
 
+  /** The results of consecutive requests. */
+  private static final class Results {
+    final List<RefusedRow> rejected = new ArrayList<>();
+    int rejectedRequests;
+
+    void reject(Operation operation, String reason) {
+      rejected.add(
+          new RefusedRow(operation.row, "OpenSearch rejected the document: " + reason, true));
+    }
+  }
+
   /** Sends operations in calls of limited size, one after the other. */
   private CompletableFuture<List<RefusedRow>> send(List<Operation> operations) {
-    List<RefusedRow> refused = new ArrayList<>();
+    var results = new Results();
     CompletableFuture<Void> sent = CompletableFuture.completedFuture(null);
     int begin = 0;
     while (begin < operations.size()) {
-      ByteString body = ByteString.EMPTY;
-      int end = begin;
+      long bytes = operations.get(begin).lines.size();
+      int end = begin + 1;
       while (end < operations.size()
-          && (end == begin || body.size() + operations.get(end).lines.size() <= MOST_CALL_BYTES)) {
-        body = body.concat(operations.get(end).lines);
-        end++;
+          && bytes + operations.get(end).lines.size() <= MOST_CALL_BYTES) {
+        bytes += operations.get(end++).lines.size();
       }
       List<Operation> some = operations.subList(begin, end);
-      byte[] lines = body.toByteArray();
-      sent =
-          sent.thenCompose(earlier -> bulk(lines))
-              .thenAccept(answer -> refused.addAll(refused(some, answer.body())));
+      sent = sent.thenCompose(earlier -> bulk(some, results));
       begin = end;
     }
-    return sent.thenApply(all -> refused);
+    return sent.thenApply(all -> results.rejected);
   }
 
-  private CompletableFuture<OpenSearchServer.Answer> bulk(byte[] lines) {
-    return server.call(
-        "POST", "/" + alias + "/_bulk?require_alias=true&" + ANSWER, lines, Set.of());
+  private CompletableFuture<Void> bulk(List<Operation> operations, Results results) {
+    byte[] lines =
+        ByteString.copyFrom(operations.stream().map(Operation::lines).toList()).toByteArray();
+    return server
+        .call("POST", "/" + alias + "/_bulk?require_alias=true&" + ANSWER, lines, Set.of())
+        .thenAccept(answer -> read(operations, answer.body(), results))
+        .exceptionallyCompose(failure -> split(operations, results, failure));
   }
 
-  private List<RefusedRow> refused(List<Operation> operations, Map<String, Object> answer) {
-    List<RefusedRow> refused = new ArrayList<>();
-    List<?> items = (List<?>) answer.get("items");
+  /** A proxy can reject a whole request because of its size, or of one document in it. */
+  private CompletableFuture<Void> split(
+      List<Operation> operations, Results results, Throwable failure) {
+    if (!(failure.getCause() instanceof OpenSearchServer.StatusException rejection)
+        || (rejection.status != BAD_REQUEST && rejection.status != TOO_LARGE)) {
+      return CompletableFuture.failedFuture(failure);
+    }
+    int half = operations.size() / 2;
+    if (half > 0) {
+      return bulk(operations.subList(0, half), results)
+          .thenCompose(first -> bulk(operations.subList(half, operations.size()), results));
+    }
+    if (operations.get(0).deletes || ++results.rejectedRequests >= MAX_REJECTED_REQUESTS) {
+      return CompletableFuture.failedFuture(failure);
+    }
+    results.reject(operations.get(0), rejection.getMessage());
+    return CompletableFuture.completedFuture(null);
+  }
+
+  private void read(List<Operation> operations, Map<String, Object> answer, Results results) {
+    if (!(answer.get("items") instanceof List<?> items) || items.size() != operations.size()) {
+      throw new IllegalStateException(
+          "OpenSearch did not return a result for each write to " + name + "; check any proxy");
+    }
+    String failure = "";
     for (int i = 0; i < operations.size(); i++) {
       Map<?, ?> item = (Map<?, ?>) ((Map<?, ?>) items.get(i)).values().iterator().next();
       if (alias.equals(item.get("_index"))) {
         // A deletion ignores require_alias, and has created an index with the alias's name.
-        throw deleted();
+        throw deleted(name);
       }
       if (!(item.get("error") instanceof Map<?, ?> error)) {
         continue;
       }
       long status = (Long) item.get("status");
-      String reason = OpenSearchServer.reason(error);
-      if (status == BAD_DOCUMENT && !operations.get(i).deletes && isDocumentError(error)) {
-        refused.add(
-            new RefusedRow(operations.get(i).row, "OpenSearch rejected the document: " + reason));
-      } else if ("index_not_found_exception".equals(error.get("type"))) {
-        throw deleted();
+      Object type = error.get("type");
+      String reason = OpenSearchServer.reason(error) + " (" + type + ")";
+      if ("index_not_found_exception".equals(type)) {
+        throw deleted(name);
+      } else if (!operations.get(i).deletes && mayBeDocumentError(status, type)) {
+        results.reject(operations.get(i), reason);
       } else if (status != CONFLICT) {
-        throw new IllegalStateException(
-            "OpenSearch failed to write to %s: %s (%s); the sink retries until that is fixed"
-                .formatted(name, reason, error.get("type")));
+        failure = "OpenSearch failed to write to " + name + ": " + reason;
+        if (status == OpenSearchServer.TOO_MANY_REQUESTS) {
+          server.throttle().slowDown(0, failure);
+        }
       }
     }
-    return refused;
+    if (!failure.isEmpty()) {
+      throw new IllegalStateException(failure + "; the sink retries until that is fixed");
+    }
+    results.rejectedRequests = 0;
+    server.throttle().succeeded();
   }
 
-  private static boolean isDocumentError(Map<?, ?> error) {
-    return DOCUMENT_ERROR_TYPES.matcher(String.valueOf(error.get("type"))).matches()
-        || DOCUMENT_ERROR_REASONS.matcher(OpenSearchServer.reason(error)).find();
+  /**
+   * Whether a document's content can cause an error. Other errors can be limited to one shard, so
+   * the success of other documents would not show that this one is at fault.
+   */
+  private static boolean mayBeDocumentError(long status, Object type) {
+    return status == BAD_REQUEST
+        ? !"index_closed_exception".equals(type)
+        : "fail_processor_exception".equals(type);
   }
 
-  IllegalStateException deleted() {
+  static IllegalStateException deleted(String index) {
     return new IllegalStateException(
-        "index " + name + " was deleted with its documents; delete the sink and apply it again");
+        "index " + index + " was deleted with its documents; delete the sink and apply it again");
   }
 
   /** Removes old rows of a partition; waits until that is done. */
@@ -189,20 +225,15 @@ final class SearchIndex {
   }
 
   private void remove(TablePartition from, Sweep sweep, List<?> hits) {
-    List<Operation> deletions = new ArrayList<>();
+    List<RowChange> deletions = new ArrayList<>();
     for (Object hit : hits) {
       RowKey key = key((String) ((Map<?, ?>) hit).get("_id"));
-      if ((Long) ((Map<?, ?>) hit).get("_version") <= sweep.until()
-          && from.holds(key.partitionKey().getBytes(StandardCharsets.UTF_8))
-          && (sweep.partitionKeys().isEmpty()
-              || sweep.partitionKeys().contains(key.partitionKey()))) {
-        RowChange row =
-            new RowChange(
-                key, new TableRecord.Deleted(key), sweep.until() - 1, ByteString.EMPTY, 0);
-        deletions.add(Operation.deletion(row));
+      if (sweep.covers(key, (Long) ((Map<?, ?>) hit).get("_version"))
+          && from.holds(key.partitionKey().getBytes(StandardCharsets.UTF_8))) {
+        deletions.add(sweep.deletion(key));
       }
     }
-    send(deletions).join();
+    delete(deletions).join();
   }
 
   /** Different rows have different ones. */

@@ -59,6 +59,7 @@ public final class SinkFeed {
   private final SinkTopics wanted;
   private final BatchCarrier carrier;
   private final MissedDeletions missed;
+  private final GroupLeases leases;
   private final Map<TopicPartition, SinkPartition> partitions = new HashMap<>();
 
   /** Partitions whose committed offsets are still to be read; paused until then. */
@@ -88,6 +89,7 @@ public final class SinkFeed {
     this.carrier = carrier;
     this.offsets = new CommittedOffsets(kafka);
     this.missed = new MissedDeletions(kafka, wanted.names(), clock);
+    this.leases = new GroupLeases(kafka, group, clock);
   }
 
   /** Creates a feed that applies no record of an assigned partition before its limit is raised. */
@@ -115,6 +117,7 @@ public final class SinkFeed {
   public void attach(Consumer<byte[], byte[]> opened, Producer<byte[], byte[]> producer) {
     consumer = opened;
     backupProducer = producer;
+    leases.revoke(partitions.keySet());
     partitions.clear();
     assigned.clear();
   }
@@ -129,6 +132,7 @@ public final class SinkFeed {
 
   /** Stops applying the records of some partitions. */
   public void drop(Collection<TopicPartition> lost) {
+    leases.revoke(lost);
     assigned.removeAll(lost);
     partitions.keySet().removeAll(lost);
   }
@@ -162,7 +166,8 @@ public final class SinkFeed {
         source.partition(),
         consumer.partitionsFor(source.topic(), KAFKA_TIMEOUT).size(),
         committed != null && committed.offset() > 0,
-        CommittedOffsets.isComplete(committed));
+        CommittedOffsets.isComplete(committed),
+        leases.grant(source, consumer.groupMetadata().memberId()));
   }
 
   /** Takes this feed's share of a poll. */

@@ -3,7 +3,9 @@ package io.byssus.sinks;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 
+import com.google.common.base.Ticker;
 import io.byssus.client.definitions.GenerationDescription;
+import io.byssus.clustermap.Threads;
 import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
@@ -21,6 +23,7 @@ import io.byssus.tables.SnapshotRequests;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TablePatterns;
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -28,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.ExecutorService;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InterruptException;
 import org.slf4j.Logger;
@@ -46,6 +50,7 @@ public final class SinkRun implements GenerationRun {
   private final ResultSink sink;
   private final Optional<ResultRepairLoop> repairs;
   private final Optional<TrackerRun> copy;
+  private final ExecutorService probes = Threads.pool("sink-probe", 1);
 
   /** The entries of {@code tables} that no captured table has matched so far. */
   private final Set<String> unmatched = new ConcurrentSkipListSet<>();
@@ -67,7 +72,14 @@ public final class SinkRun implements GenerationRun {
             context.metrics().counter("byssus.sink.dead.letters", "sink", names.sink())::increment);
     var history =
         new TopicHistory(
-            context.kafka(), input.topics(), this::carries, this::assigned, deadLetters);
+            context.kafka(),
+            input.topics(),
+            this::carries,
+            this::assigned,
+            deadLetters,
+            new RejectionPlanner(Ticker.systemTicker()),
+            probes,
+            Clock.systemUTC());
     target = target(history);
     sink =
         new ResultSink(
@@ -76,7 +88,7 @@ public final class SinkRun implements GenerationRun {
             spec.derived()
                 .map(table -> SinkTopics.of(input.topics(), Set.of(table.table())))
                 .orElseGet(() -> SinkTopics.matching(input.topics(), this::carries)),
-            measured -> target,
+            measured -> history.guard(target),
             deadLetters,
             context);
     // A view replays its sinks' dead letters itself.
@@ -114,9 +126,13 @@ public final class SinkRun implements GenerationRun {
     return context.client().definitions().get(TableInput.SINK, names.sink()).generations();
   }
 
-  private SinkTarget target(TableHistory history) {
+  private SinkTarget target(TopicHistory history) {
     if (spec.target() instanceof SinkSpec.OpenSearch) {
-      return OpenSearchTarget.of(spec, names, context);
+      return new LateWriteGuard(
+          OpenSearchTarget.of(spec, names, context),
+          history::deletions,
+          Clock.systemUTC(),
+          Threads.pool("sink-late-writes", 1));
     }
     if (spec.target() instanceof SinkSpec.Redis redis) {
       KeyExpression name = new KeyExpression(redis.key());
@@ -283,6 +299,7 @@ public final class SinkRun implements GenerationRun {
   public void close() {
     repairs.ifPresent(ResultRepairLoop::close);
     sink.close();
+    probes.shutdownNow();
     copy.ifPresent(TrackerRun::close);
   }
 

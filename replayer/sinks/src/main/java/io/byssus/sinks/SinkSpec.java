@@ -143,7 +143,8 @@ public record SinkSpec(DefinitionName from, List<String> tables, Target target, 
    * @param certificateFile a file with the certificate of who signed the server's, in the same
    *     folder; empty: one that Java trusts did
    * @param name the alias under which an index is served
-   * @param rememberDeletes how long OpenSearch knows the versions of deleted documents
+   * @param rememberDeletes how long OpenSearch knows the versions of deleted documents; empty: see
+   *     {@link DeleteRetention}
    */
   public record OpenSearch(
       String url,
@@ -151,10 +152,9 @@ public record SinkSpec(DefinitionName from, List<String> tables, Target target, 
       Optional<String> passwordFile,
       Optional<String> certificateFile,
       String name,
-      Duration rememberDeletes)
+      Optional<Duration> rememberDeletes)
       implements Named {
     private static final Pattern URL = Pattern.compile("https?://[^/?#@\\s]+");
-    private static final Duration USUAL_MEMORY = Duration.ofDays(7);
 
     static OpenSearch read(Section r) {
       r.about("writes to OpenSearch, with one index for each table");
@@ -183,9 +183,10 @@ public record SinkSpec(DefinitionName from, List<String> tables, Target target, 
               .orElse(""),
           r.duration("rememberDeletes", Duration.ofHours(1), Duration.ofDays(365))
               .about(
-                  "how long OpenSearch remembers that a document was deleted (index.gc_deletes), so"
-                      + " that a repeated write cannot restore it; longer periods use more memory")
-              .orElse(USUAL_MEMORY));
+                  "how long OpenSearch remembers that a document was deleted (index.gc_deletes); by"
+                      + " default 5 minutes, or 7 days before cluster format 5. Each remembered"
+                      + " deletion takes heap in OpenSearch")
+              .optional());
     }
   }
 

@@ -21,10 +21,15 @@ public interface SinkTarget extends AutoCloseable {
    * Brings rows up to date.
    *
    * @param changes of one partition
-   * @return once all are acknowledged: the rows that the target can never take, of which it shows
-   *     no older state either
+   * @return once all are acknowledged: the rows that were not written. The target shows no older
+   *     state of them, except of those refused {@linkplain RefusedRow#byTarget by the target}
    */
   CompletableFuture<List<RefusedRow>> write(TablePartition from, RowChanges changes);
+
+  /** Removes the older states of rows that the target rejected, once they are dead letters. */
+  default CompletableFuture<Void> discard(TablePartition from, List<RowChange> rejected) {
+    return CompletableFuture.completedFuture(null);
+  }
 
   /** Removes the rows of a partition that were not written again; completes when that is done. */
   CompletableFuture<Void> sweep(TablePartition from, Sweep sweep);

@@ -1,5 +1,8 @@
 package io.byssus.sinks;
 
+import com.google.protobuf.ByteString;
+import io.byssus.tables.RowKey;
+import io.byssus.tables.TableRecord;
 import java.util.List;
 
 /**
@@ -19,5 +22,16 @@ public record Sweep(long until, List<String> partitionKeys, boolean afterMigrati
   /** A sweep that is expected to remove rows. */
   public Sweep(long until, List<String> partitionKeys) {
     this(until, partitionKeys, false);
+  }
+
+  /** Whether it removes a row of its partition that has this version. */
+  boolean covers(RowKey key, long version) {
+    return version <= until
+        && (partitionKeys.isEmpty() || partitionKeys.contains(key.partitionKey()));
+  }
+
+  /** The change by which it removes a row. */
+  RowChange deletion(RowKey key) {
+    return new RowChange(key, new TableRecord.Deleted(key), until - 1, ByteString.EMPTY, 0);
   }
 }

@@ -3,9 +3,13 @@ package io.byssus.sinks;
 import io.byssus.replayer.PartitionScan;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
+import io.byssus.sinks.OutageGuard.Witness;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableName;
+import io.byssus.tables.TableRecord;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -15,26 +19,37 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 
 /**
  * Reads a sink's topics backwards, in windows of offsets. Connects to Kafka for each call.
  *
  * @param assigned the partitions that this process's {@link SinkLoop} reads
+ * @param rejections shared by all writes of the sink
+ * @param probes runs the probes of {@link OutageGuard}
  */
 record TopicHistory(
     KafkaClients kafka,
     ChangeTopics topics,
     Predicate<TableName> wanted,
     Supplier<Set<TopicPartition>> assigned,
-    DeadLetters deadLetters)
+    DeadLetters deadLetters,
+    RejectionPlanner rejections,
+    Executor probes,
+    InstantSource clock)
     implements TableHistory {
   private static final int MAX_RECORDS = 10_000;
   private static final long MAX_BYTES = 8L << 20;
+  private static final int MAX_WITNESSES = 32;
+
+  /** Ends the search for witnesses in a partition whose last records are all deletions. */
+  private static final int MAX_SKIPPED_ROWS = 100_000;
 
   /** A seek waits for the previous fetch, which may find no records. */
   private static final Map<String, Integer> SETTINGS = Map.of("fetch.max.wait.ms", 10);
@@ -63,38 +78,189 @@ record TopicHistory(
     return new TopicPartition(topics.topic(partition.table()), partition.partition());
   }
 
+  /** Wraps a target, so that its outages cause no dead letters. */
+  SinkTarget guard(SinkTarget target) {
+    return new OutageGuard(target, this::newest, rejections, probes);
+  }
+
   @Override
   public void rewrite(TablePartition partition, SinkTarget target) {
-    read(partition, target, new LiveRowFilter(row -> true), () -> true);
+    var filter = new LiveRowFilter(row -> true);
+    try (var consumer = consumer()) {
+      readBackwards(
+          consumer,
+          inKafka(partition),
+          end(consumer, inKafka(partition)),
+          MAX_RECORDS,
+          filter,
+          records -> {
+            carry(partition, target, filter.of(PartitionBatch.of(records)), records);
+            return true;
+          });
+    }
   }
 
-  /** Writes the last record of each of some rows to a target. */
+  /** Writes the last record of each of some rows to a target, under a {@link Lease}. */
   void rewrite(TablePartition partition, SinkTarget target, Set<RowKey> rows) {
     Set<RowKey> left = new HashSet<>(rows);
-    read(partition, target, new LiveRowFilter(left::remove), () -> !left.isEmpty());
+    var filter = new LiveRowFilter(left::remove);
+    try (var consumer = consumer()) {
+      var tail = new Tail(consumer, inKafka(partition));
+      readBackwards(
+          consumer,
+          tail.source,
+          tail.end,
+          MAX_RECORDS,
+          filter,
+          records -> {
+            Lease lease = tail.lease(filter);
+            // The sink has its own sweeps, and a repeated one could outlast the lease.
+            List<PartitionBatch.Step> writes =
+                filter.of(PartitionBatch.of(records)).steps().stream()
+                    .filter(PartitionBatch.Write.class::isInstance)
+                    .toList();
+            carry(partition.with(lease), target, new PartitionBatch(writes, false), records);
+            return !left.isEmpty();
+          });
+    }
   }
 
-  private void read(
-      TablePartition partition, SinkTarget target, LiveRowFilter filter, BooleanSupplier more) {
-    TopicPartition source = inKafka(partition);
-    var carrier = new BatchCarrier(target, deadLetters);
-    try (var consumer = kafka.consumer("byssus-sink-rewrite", SETTINGS)) {
-      long begin = consumer.beginningOffsets(List.of(source)).get(source);
-      long end = consumer.endOffsets(List.of(source)).get(source);
-      long size = MAX_RECORDS;
-      while (end > Math.max(begin, filter.swept()) && more.getAsBoolean()) {
-        var window = new Window(Math.max(begin, end - size));
-        PartitionScan.scan(consumer, source, window.start, end, window::add);
-        List<ConsumerRecord<byte[], byte[]>> records = List.copyOf(window.records);
-        // An interrupt must end the wait, because a closed target may never complete the future.
-        Topics.get(
-            carrier.carry(partition, filter.of(PartitionBatch.of(records)), records),
-            "write " + source + " again");
-        // Compaction leaves long gaps between offsets, and rows can be large.
-        size = (end - window.start) * (window.isSparse() ? 2 : 1);
-        end = window.start;
+  /** The end of a partition that is being read backwards. */
+  private final class Tail {
+    private final KafkaConsumer<byte[], byte[]> consumer;
+    private final TopicPartition source;
+    private Instant readAt = clock.instant();
+    private long end;
+
+    Tail(KafkaConsumer<byte[], byte[]> consumer, TopicPartition source) {
+      this.consumer = consumer;
+      this.source = source;
+      this.end = end(consumer, source);
+    }
+
+    /** To renew the lease, the filter skips the rows that have changed since; the sink has them. */
+    Lease lease(LiveRowFilter filter) {
+      if (LateWriteGuard.needsRenewal(readAt, clock.instant())) {
+        readAt = clock.instant();
+        end = readForwards(consumer, source, end, filter::of);
+      }
+      return Lease.at(readAt);
+    }
+  }
+
+  private void carry(
+      TablePartition partition,
+      SinkTarget target,
+      PartitionBatch batch,
+      List<ConsumerRecord<byte[], byte[]>> records) {
+    // An interrupt must end the wait, because a closed target may never complete the future.
+    Topics.get(
+        new BatchCarrier(guard(target), deadLetters).carry(partition, batch, records),
+        "write " + inKafka(partition) + " again");
+  }
+
+  /** The newest rows in all partitions of a partition's table, newest first. */
+  List<Witness> newest(TablePartition of) {
+    List<Witness> newest = new ArrayList<>();
+    try (var consumer = consumer()) {
+      for (int number = 0; number < of.partitions(); number++) {
+        Lease lease = Lease.at(clock.instant());
+        var partition = new TablePartition(of.table(), number, of.partitions(), true, true, lease);
+        lastRows(consumer, inKafka(partition))
+            .forEach(row -> newest.add(new Witness(partition, row)));
+        newest.sort(Witness.NEWEST_FIRST);
+        newest.subList(Math.min(MAX_WITNESSES, newest.size()), newest.size()).clear();
       }
     }
+    return newest;
+  }
+
+  private static List<RowChange> lastRows(
+      KafkaConsumer<byte[], byte[]> consumer, TopicPartition source) {
+    Set<RowKey> seen = new HashSet<>();
+    var filter = new LiveRowFilter(seen::add);
+    List<RowChange> rows = new ArrayList<>();
+    readBackwards(
+        consumer,
+        source,
+        end(consumer, source),
+        MAX_WITNESSES,
+        filter,
+        records -> {
+          for (PartitionBatch.Step step : filter.of(PartitionBatch.of(records)).steps()) {
+            if (step instanceof PartitionBatch.Write write) {
+              write.changes().latest().stream()
+                  .filter(row -> row.state() instanceof TableRecord.Written)
+                  .forEach(rows::add);
+            }
+          }
+          return rows.size() < OutageGuard.OUTAGE_ROWS && seen.size() < MAX_SKIPPED_ROWS;
+        });
+    return rows;
+  }
+
+  /** The later changes that have removed some rows of a partition. */
+  List<RowChange> deletions(TablePartition partition, List<RowChange> rows) {
+    var later = new LaterDeletions(rows);
+    TopicPartition source = inKafka(partition);
+    long first = rows.stream().mapToLong(RowChange::offset).min().orElse(Long.MAX_VALUE);
+    try (var consumer = consumer()) {
+      readForwards(consumer, source, Math.max(first, begin(consumer, source)), later::add);
+    }
+    return later.deletions();
+  }
+
+  /** Passes each record from an offset on to a visitor, and returns the end. */
+  private static long readForwards(
+      KafkaConsumer<byte[], byte[]> consumer,
+      TopicPartition source,
+      long from,
+      Consumer<PartitionBatch> visitor) {
+    long end = end(consumer, source);
+    PartitionScan.scan(
+        consumer,
+        source,
+        from,
+        end,
+        record -> {
+          visitor.accept(PartitionBatch.of(List.of(record)));
+          return true;
+        });
+    return end;
+  }
+
+  /** Passes windows of records to a visitor, until it returns false or the rest is swept. */
+  private static void readBackwards(
+      KafkaConsumer<byte[], byte[]> consumer,
+      TopicPartition source,
+      long from,
+      long firstSize,
+      LiveRowFilter filter,
+      Predicate<List<ConsumerRecord<byte[], byte[]>>> visitor) {
+    long begin = begin(consumer, source);
+    long end = from;
+    long size = firstSize;
+    boolean more = true;
+    while (more && end > Math.max(begin, filter.swept())) {
+      var window = new Window(Math.max(begin, end - size));
+      PartitionScan.scan(consumer, source, window.start, end, window::add);
+      more = visitor.test(List.copyOf(window.records));
+      // Compaction leaves long gaps between offsets, and rows can be large.
+      size = (end - window.start) * (window.isSparse() ? 2 : 1);
+      end = window.start;
+    }
+  }
+
+  private KafkaConsumer<byte[], byte[]> consumer() {
+    return kafka.consumer("byssus-sink-rewrite", SETTINGS);
+  }
+
+  private static long begin(KafkaConsumer<?, ?> consumer, TopicPartition source) {
+    return consumer.beginningOffsets(List.of(source)).get(source);
+  }
+
+  private static long end(KafkaConsumer<?, ?> consumer, TopicPartition source) {
+    return consumer.endOffsets(List.of(source)).get(source);
   }
 
   /** The last records of a range of offsets, as many as the limits allow. */

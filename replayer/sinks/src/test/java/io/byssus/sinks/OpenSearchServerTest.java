@@ -12,7 +12,6 @@ import io.byssus.ports.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -47,14 +46,16 @@ final class OpenSearchServerTest {
   }
 
   private static void removeIndexes(String url, Ownership ownership) {
-    Duration day = Duration.ofDays(1);
+    var retention = new DeleteRetention(Optional.empty(), () -> true);
     var spec =
-        new SinkSpec.OpenSearch(url, Optional.empty(), Optional.empty(), Optional.empty(), "", day);
+        new SinkSpec.OpenSearch(
+            url, Optional.empty(), Optional.empty(), Optional.empty(), "", Optional.empty());
     var server = new OpenSearchServer(spec, file -> file);
     SharedTargets.removeIndexes(
         new SinkNames("test", "search", 1),
         ownership,
-        () -> new OpenSearchTarget(server, 1, () -> ownership, day, table -> "search", false));
+        () ->
+            new OpenSearchTarget(server, 1, () -> ownership, retention, table -> "search", false));
   }
 
   @Test
@@ -79,7 +80,7 @@ final class OpenSearchServerTest {
               Optional.of("file"),
               Optional.empty(),
               "",
-              Duration.ofDays(1));
+              Optional.empty());
       var password = new AtomicReference<>("old");
       var search = new OpenSearchServer(spec, file -> password.get());
       assertEquals(401, search.ask("GET", "/", Map.of(), 401).status());
@@ -114,7 +115,7 @@ final class OpenSearchServerTest {
               Optional.of("file"),
               Optional.empty(),
               "",
-              Duration.ofDays(1));
+              Optional.empty());
       var search = new OpenSearchServer(spec, file -> "sesame");
       var failure =
           assertThrows(CompletionException.class, () -> search.ask("GET", "/index", Map.of()));

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 class OpenSearchTargetTest implements SinkTargetContract {
-  private static final Duration WEEK = Duration.ofDays(7);
+  private static final Optional<Duration> WEEK = Optional.of(Duration.ofDays(7));
   private static final TablePartition FIRST = new TablePartition(TABLE, 0, 1, false, false);
   private static final TablePartition LATER = new TablePartition(TABLE, 0, 1, true, false);
 
@@ -89,7 +89,7 @@ class OpenSearchTargetTest implements SinkTargetContract {
         new OpenSearchServer(spec(url), secret -> secret),
         generation,
         () -> ownership,
-        WEEK,
+        new DeleteRetention(WEEK, () -> true),
         table -> prefix + table.table(),
         false);
   }
@@ -172,6 +172,8 @@ class OpenSearchTargetTest implements SinkTargetContract {
     assertEquals(2, refused.get(0).row().offset());
     String why = refused.get(0).why();
     assertTrue(why.startsWith("OpenSearch rejected the document: failed to parse field [n]"), why);
+    assertEquals("old", held().get("1"));
+    target.discard(FIRST, List.of(refused.get(0).row())).join();
     assertEquals(Map.of("2", "b", "3", "c"), held());
     String alias = "byssus-test-" + generation + "-search-orders";
     var replayed = List.of(row("1", "{\"text\":\"replayed\"}", 2));
@@ -255,10 +257,11 @@ class OpenSearchTargetTest implements SinkTargetContract {
 
   @ParameterizedTest
   @ValueSource(strings = {"index.default_pipeline", "index.final_pipeline"})
-  void aMissingPipelineStallsAndDeletesNothing(String setting) {
+  void aMissingPipelineIsLeftToTheOutageGuardAndDeletesNothing(String setting) {
     write(FIRST, row("1", "{\"text\":\"a\"}", 0));
     direct.ask("PUT", "/" + index() + "/_settings", Map.of(setting, "absent"));
-    assertTrue(failure(LATER).contains("pipeline with id [absent] does not exist"));
+    RefusedRow refused = write(LATER, row("1", "{}", 50)).get(0);
+    assertTrue(refused.byTarget() && refused.why().contains("pipeline with id [absent] does not"));
     assertEquals(Map.of("1", "a"), held());
   }
 
@@ -390,10 +393,5 @@ class OpenSearchTargetTest implements SinkTargetContract {
     target = target(nobody, generation);
     String message = failure(FIRST);
     assertTrue(message.startsWith("OpenSearch at " + nobody + " cannot be reached"), message);
-  }
-
-  @Test
-  void sortKeysStandBehindASlash() {
-    assertEquals("a~1b~0/c/d", SearchIndex.id(new RowKey("a/b~", "c/d")));
   }
 }

@@ -148,6 +148,7 @@ class RedisTargetTest implements SinkTargetContract {
             .join();
     assertEquals(List.of(0L, 1L), refused.stream().map(one -> one.row().offset()).toList());
     assertTrue(refused.get(0).why().contains("'orders:1'"), refused.get(0).why());
+    assertTrue(refused.stream().allMatch(RefusedRow::byTarget));
     assertEquals("cached", direct.get("orders:1"));
     assertEquals("c", direct.hget("orders:3", "row"));
 

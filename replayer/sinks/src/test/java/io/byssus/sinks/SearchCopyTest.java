@@ -9,7 +9,6 @@ import io.byssus.opensearch.EmbeddedOpenSearch;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableRecord;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -34,7 +33,7 @@ final class SearchCopyTest {
                   Optional.empty(),
                   Optional.empty(),
                   "",
-                  Duration.ofDays(7)),
+                  Optional.empty()),
               secret -> secret);
       server.ask("PUT", "/rows-1", Map.of("aliases", Map.of("rows", Map.of())));
       Map<RowKey, ByteString> rows = new HashMap<>();

@@ -28,9 +28,14 @@ final class PublicApi {
   private static final String SEPARATOR = ": ";
   private static final String REQUIRES = SEPARATOR + "requires ";
 
-  /** Released behaviour that gave wrong results: this default cut lists, sums and counts. */
+  /**
+   * Released defaults that did harm. The first cut lists, sums and counts; the second filled the
+   * search cluster's heap.
+   */
   private static final Pattern CORRECTED =
-      Pattern.compile("definition View\\.spec(\\.joins\\[])+\\.limit: defaults to 10000");
+      Pattern.compile(
+          "definition View\\.spec(\\.joins\\[])+\\.limit: defaults to 10000"
+              + "|definition Sink\\.spec\\.openSearch\\.rememberDeletes: defaults to 7d");
 
   private final SortedSet<String> lines;
 

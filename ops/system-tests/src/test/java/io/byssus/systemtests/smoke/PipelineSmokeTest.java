@@ -193,7 +193,9 @@ final class PipelineSmokeTest {
         JedisPooled redis = new JedisPooled("127.0.0.1", server.port())) {
       redis.set("order:cy", "of another application");
       topics.create("recent", 1);
-      topics.append("recent", 0, recent(Duration.ZERO, "ann", "bob", "cy"));
+      // Without a later row that Redis accepts, the dead letter would take half a minute.
+      topics.append("recent", 0, recent(Duration.ofSeconds(1), "cy"));
+      topics.append("recent", 0, recent(Duration.ZERO, "ann", "bob"));
       client
           .definitions()
           .apply(SINKS_OF_A_SIGNAL.formatted(server.port()) + RECENT.formatted("bob", 1));

@@ -14,9 +14,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Clock;
 import java.time.Duration;
-import java.time.ZonedDateTime;
-import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeParseException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -125,7 +122,7 @@ final class Receiver {
     if (status / 100 == 4 && deadLetter.filter("true"::equalsIgnoreCase).isPresent()) {
       return new Outcome.Rejected(reason + " with the header " + DEAD_LETTER_HEADER);
     }
-    Optional<Long> delayMs = response.headers().firstValue("Retry-After").map(this::delayMs);
+    Optional<Long> delayMs = HttpCalls.retryAfterMs(response.headers(), clock);
     Kind kind =
         switch (status) {
           case 400, 413, 422 -> Kind.REJECTED;
@@ -162,18 +159,6 @@ final class Receiver {
       return body.isValidUtf8() && text.strip().startsWith("{") && text.indexOf('\0') < 0;
     } catch (IllegalArgumentException e) {
       return false;
-    }
-  }
-
-  private long delayMs(String retryAfter) {
-    if (retryAfter.matches("[0-9]+")) {
-      return (long) (1_000 * Double.parseDouble(retryAfter));
-    }
-    try {
-      var time = ZonedDateTime.parse(retryAfter, DateTimeFormatter.RFC_1123_DATE_TIME);
-      return Math.max(0, time.toInstant().toEpochMilli() - clock.millis());
-    } catch (DateTimeParseException e) {
-      return 0;
     }
   }
 
