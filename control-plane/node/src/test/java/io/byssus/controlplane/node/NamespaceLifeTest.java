@@ -145,6 +145,15 @@ final class NamespaceLifeTest {
                 .build()));
   }
 
+  /** Repeats a heartbeat as a node does, because an unplanned election discards earlier ones. */
+  private void awaitState(NamespaceState state, Runnable heartbeat) {
+    steps.awaitImage(
+        image -> {
+          heartbeat.run();
+          return entry(1).getState() == state;
+        });
+  }
+
   @Test
   void aDeletedNamespaceGoesForGoodThoughLeadersStop() throws Exception {
     start(Duration.ofMillis(500));
@@ -159,8 +168,7 @@ final class NamespaceLifeTest {
         .atMost(TestGroup.LIMIT)
         .until(() -> System.currentTimeMillis() > deleted.getUndeleteUntilMs() + 1_000);
     assertEquals(NamespaceState.DELETED, entry(1).getState(), "a dispatcher does not know yet");
-    dispatcherKnows(entry(1).getDeletedRevision());
-    steps.awaitImage(image -> entry(1).getState() == NamespaceState.DROPPING);
+    awaitState(NamespaceState.DROPPING, () -> dispatcherKnows(entry(1).getDeletedRevision()));
 
     changeLeader();
     serverHolds(1);
@@ -168,8 +176,7 @@ final class NamespaceLifeTest {
         .during(Duration.ofMillis(700))
         .atMost(TestGroup.LIMIT)
         .until(() -> entry(1).getState() == NamespaceState.DROPPING);
-    serverHolds();
-    steps.awaitImage(image -> entry(1).getState() == NamespaceState.DROPPED);
+    awaitState(NamespaceState.DROPPED, this::serverHolds);
     assertEquals(List.of(), listed(true));
     assertEquals(2, create("places").getNamespaceId(), "ids are never given again");
   }
