@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.mariadb.DatabaseServer;
 import io.byssus.tables.SnapshotRequest;
+import io.byssus.tables.TableName;
 import io.byssus.tables.mysql.DatabaseConnection.Engine;
 import io.byssus.testkit.proxy.FaultProxy;
 import io.byssus.testkit.proxy.ProxyLoop;
@@ -312,7 +313,9 @@ class ReplacedServerTest {
       assertEquals(List.of("{\"id\":2}", "{\"id\":1}"), table.deletes());
       server.execute("SET sql_log_bin = 0", "CREATE TABLE shop.unlogged(id INT PRIMARY KEY)");
       capture.request(all);
-      new MirroredTable(capture, "shop", "unlogged").awaitSnapshots(1);
+      table.awaitSnapshots(3);
+      var unlogged = new TableName("shop", "unlogged");
+      await().pollInSameThread().until(() -> table.poll().isEmpty() && capture.hasTopic(unlogged));
       assertEquals(List.of(), capture.gaps());
 
       capture.stopTask();
@@ -324,11 +327,11 @@ class ReplacedServerTest {
           await().pollInSameThread().until(table::poll, Optional::isPresent).get().getMessage();
       assertTrue(failure.contains("with: byssus changes snapshot"), failure);
       capture.request(all);
-      table.awaitSnapshots(3);
+      table.awaitSnapshots(4);
       capture.stopTask();
       server.execute(insert(5));
       table.awaitEqual(server);
-      assertEquals(3, table.snapshots());
+      assertEquals(4, table.snapshots());
       assertEquals(1, capture.gaps().size(), status(capture));
       String[] words = capture.gaps().get(0).split(":? ", -1);
       assertTrue(
