@@ -74,6 +74,7 @@ public final class PostgresDatabase implements Database {
             .warnings()
             .addAll(GeneratedColumns.warnings(session, settings.publicationName(), oids));
         result.warnings().addAll(Catalog.inheritanceWarnings(session, tables));
+        slot.foreignPublication(session).ifPresent(result.warnings()::add);
       }
     } catch (SQLException e) {
       result

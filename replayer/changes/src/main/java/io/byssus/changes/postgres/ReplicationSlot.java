@@ -39,6 +39,10 @@ final class ReplicationSlot {
       FROM pg_locks WHERE pid = ? AND locktype = 'transactionid' AND NOT granted
       """;
 
+  private static final String FOREIGN_OWNER =
+      "SELECT quote_ident(current_user) FROM pg_publication"
+          + " WHERE pubname = ? AND NOT pg_has_role(pubowner, 'USAGE')";
+
   private final PostgresSettings settings;
   private final String name;
 
@@ -168,6 +172,17 @@ final class ReplicationSlot {
         name);
   }
 
+  /** Describes capture's own publication if it belongs to an earlier login, with the next step. */
+  Optional<String> foreignPublication(Session session) throws SQLException {
+    return Optional.ofNullable(session.text(FOREIGN_OWNER, name))
+        .map(
+            user ->
+                ("publication %1$s belongs to another user, so capture cannot add tables to it,"
+                        + " remove tables from it, or drop it; execute ALTER PUBLICATION %1$s OWNER"
+                        + " TO %2$s")
+                    .formatted(name, user));
+  }
+
   /** Drops the slot and capture's own publication, if they exist. */
   void drop(Session session) throws SQLException {
     release(session);
@@ -182,6 +197,10 @@ final class ReplicationSlot {
       }
     }
     if (settings.existingPublication().isEmpty()) {
+      Optional<String> problem = foreignPublication(session);
+      if (problem.isPresent()) {
+        throw new SQLException(problem.get());
+      }
       session.execute("DROP PUBLICATION IF EXISTS " + name);
     }
   }

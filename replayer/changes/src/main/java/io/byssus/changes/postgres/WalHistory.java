@@ -11,6 +11,9 @@ import org.postgresql.replication.LogSequenceNumber;
  * text starts with the timeline, which differs after a failover or a point-in-time recovery. The
  * rest differs after a restore into another server, and if the publication was replaced or its
  * options were changed.
+ *
+ * <p>A new login needs a new owner of the publication, which changes the {@code xmin} of its row as
+ * a new option does. The text therefore ends with the {@link #details} that tell the two apart.
  */
 final class WalHistory {
   private static final int TIMELINE_DIGITS = 8;
@@ -18,7 +21,9 @@ final class WalHistory {
   private static final String CURRENT =
       """
       SELECT concat_ws('/', left(pg_walfile_name(pg_current_wal_lsn()), 8), system_identifier,
-        (SELECT oid || '/' || xmin FROM pg_publication WHERE pubname = ?))
+        (SELECT concat(oid, '/', xmin, ' ', pubowner, ' ',
+            md5((to_jsonb(p) - 'pubowner' - 'pubname')::text))
+          FROM pg_publication p WHERE pubname = ?))
       FROM pg_control_system()
       """;
 
@@ -26,6 +31,32 @@ final class WalHistory {
 
   static String current(Session session, String publication) throws SQLException {
     return session.text(CURRENT, publication);
+  }
+
+  /** The text without its details, as earlier releases store and compare it. */
+  static String identity(String history) {
+    return history.split(" ", 2)[0];
+  }
+
+  /** A space and the publication's owner, then a space and a digest of its options; or empty. */
+  static String details(String history) {
+    return history.substring(identity(history).length());
+  }
+
+  /** Whether two texts have the same server and publication, apart from the latter's owner. */
+  private static boolean isSameOrigin(String first, String second) {
+    String[] one = first.substring(TIMELINE_DIGITS).split(" ", -1);
+    String[] other = second.substring(TIMELINE_DIGITS).split(" ", -1);
+    return one[0].equals(other[0])
+        || (one.length > 1
+            && other.length > 1
+            && withoutXmin(one[0]).equals(withoutXmin(other[0]))
+            && !one[1].equals(other[1])
+            && one[2].equals(other[2]));
+  }
+
+  private static String withoutXmin(String origin) {
+    return origin.substring(0, origin.lastIndexOf('/'));
   }
 
   static int timeline(String history) {
@@ -39,12 +70,11 @@ final class WalHistory {
   static boolean contains(PostgresSettings settings, String history, WalOffset offset)
       throws SQLException {
     String stored = offset.history();
-    if (history.equals(stored)) {
-      return true;
-    }
-    if (timeline(history) <= timeline(stored)
-        || !history.substring(TIMELINE_DIGITS).equals(stored.substring(TIMELINE_DIGITS))) {
+    if (timeline(history) < timeline(stored) || !isSameOrigin(history, stored)) {
       return false;
+    }
+    if (timeline(history) == timeline(stored)) {
+      return true;
     }
     try (Connection connection = settings.connectForReplication();
         Statement statement = connection.createStatement();

@@ -1,6 +1,7 @@
 package io.byssus.changes.postgres;
 
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Where a stream resumes. An LSN is a position in the WAL.
@@ -19,7 +20,7 @@ record WalOffset(
 
   static WalOffset of(Map<String, ?> stored) {
     return new WalOffset(
-        (String) stored.get("history"),
+        stored.get("history") + Objects.toString(stored.get("publication"), ""),
         (Long) stored.get(LSN),
         (Long) stored.get("changes"),
         (Long) stored.get("last_lsn"),
@@ -30,7 +31,9 @@ record WalOffset(
   Map<String, ?> toMap() {
     return Map.of(
         "history",
-        history,
+        WalHistory.identity(history),
+        "publication",
+        WalHistory.details(history),
         LSN,
         lsn,
         "changes",

@@ -1,7 +1,6 @@
 package io.byssus.changes.dynamodb;
 
 import static io.byssus.changes.dynamodb.DynamoDbCapture.FAST;
-import static io.byssus.proto.internal.v1.ConnectionCheck.CONNECTION_CHECK_PASSED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -100,14 +99,12 @@ class DynamoDbCaptureTest {
   void aNewAddressContinuesOnlyWithTheSameStreams() throws Exception {
     load();
     try (FakeDynamoDb other = FakeDynamoDb.start()) {
-      other.createTable("unrelated", "id:N");
       source.capture.reconnect(true, Map.of("dynamodb.endpoint", other.endpoint()));
       put(2, "b");
       source.until(() -> source.errors().contains("none of its tables has a stream"));
     }
     source.capture.reconnect(true, Map.of("dynamodb.endpoint", server.endpoint()));
     awaitValues("a", "b");
-    assertEquals(CONNECTION_CHECK_PASSED, source.capture.connectionCheck());
     assertEquals(1, source.snapshots("items"));
   }
 

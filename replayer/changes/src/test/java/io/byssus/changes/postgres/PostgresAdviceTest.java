@@ -1,5 +1,6 @@
 package io.byssus.changes.postgres;
 
+import static io.byssus.proto.internal.v1.ConnectionCheck.CONNECTION_CHECK_PASSED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,6 +14,7 @@ import io.byssus.testkit.Program;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -58,6 +60,38 @@ class PostgresAdviceTest {
     assertEquals(
         Set.of("restored.parent", "restored.computed", "restored.root"),
         follow("restored", "cdc", "parent", "computed", "root"));
+  }
+
+  @Test
+  void aNewLoginTakesOverThePublicationWithoutASnapshot() throws Exception {
+    server.execute("CREATE SCHEMA renewed", "CREATE TABLE renewed.a (id int PRIMARY KEY)");
+    server.administer(
+        "CREATE ROLE renewed LOGIN REPLICATION IN ROLE app PASSWORD '%s'"
+            .formatted(PostgresProcess.CAPTURE_PASSWORD));
+    try (var mirrors = new Mirrors(server, "renewed.*").awaitReady()) {
+      mirrors.capture.reconnect(false, Map.of("postgresql.user", "renewed"));
+      server.execute("INSERT INTO renewed.a VALUES (1)");
+      mirrors.awaitEqual(server, "renewed.a");
+      assertEquals(CONNECTION_CHECK_PASSED, mirrors.capture.connectionCheck());
+      String advice = "ALTER PUBLICATION " + mirrors.slot() + " OWNER TO renewed";
+      String warnings = mirrors.capture.parts().get(0).getWarningsList().toString();
+      assertTrue(warnings.contains(advice), warnings);
+
+      server.administer(advice);
+      server.execute(
+          "INSERT INTO renewed.a VALUES (2)", "CREATE TABLE renewed.b (id int PRIMARY KEY)");
+      mirrors.untilEquals(1L, () -> mirrors.snapshots("renewed.b"));
+      assertEquals(List.of("c{\"id\":1}", "c{\"id\":2}"), mirrors.changes("renewed.a"));
+      assertEquals(1, mirrors.snapshots("renewed.a"));
+
+      // A new owner does not hide a change of the options.
+      mirrors.capture.stopTask();
+      server.administer(
+          "ALTER PUBLICATION " + mirrors.slot() + " OWNER TO app",
+          "ALTER PUBLICATION " + mirrors.slot() + " SET (publish = 'insert')");
+      server.execute("DELETE FROM renewed.a WHERE id = 1");
+      assertEquals(1, mirrors.awaitEqual(server, "renewed.a"));
+    }
   }
 
   @Test

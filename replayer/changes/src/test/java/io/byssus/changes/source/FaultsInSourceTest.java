@@ -130,4 +130,28 @@ class FaultsInSourceTest {
       capture.until(r -> r.isEnd() && r.partition() == 2);
     }
   }
+
+  @Test
+  void ddlAfterANewPasswordEndsTheTaskInsteadOfSkippingRows() throws Exception {
+    EmbeddedMariaDb database = Servers.mariadb();
+    database.execute(
+        "CREATE DATABASE rotated",
+        "CREATE TABLE rotated.t(id INT PRIMARY KEY, v INT DEFAULT 0)",
+        "CREATE USER rotated IDENTIFIED BY 'first'",
+        "GRANT ALL ON *.* TO rotated");
+    try (var capture = Capture.of("rotated", Capture.spec(database.port(), "rotated.t"))) {
+      capture.config().putAll(Map.of("database.user", "rotated", "database.password", "first"));
+      capture.untilReady();
+      database.execute(
+          "ALTER USER rotated IDENTIFIED BY 'second'",
+          "ALTER TABLE rotated.t ADD INDEX (v)",
+          "INSERT INTO rotated.t (id) VALUES (1)");
+      assertThrows(ConnectException.class, () -> capture.until(r -> false));
+      capture.stopTask();
+      capture.config().put("database.password", "second");
+      List<Capture.Written> records = capture.until(r -> r.key().equals("{\"id\":1}"));
+      String insert = records.get(records.size() - 1).value();
+      assertTrue(insert.startsWith("{\"op\":\"c\""), records::toString);
+    }
+  }
 }
