@@ -227,14 +227,20 @@ final class CaptureStatus {
     if (checked && leftOut.keySet().containsAll(existing)) {
       capture.addWarnings(NO_TABLES);
     }
+    List<TableName> affected =
+        Stream.of(leftOut, incomplete, failing, restarting, suspects)
+            .flatMap(
+                findings ->
+                    findings.keySet().stream().sorted(Comparator.comparing(TableName::toString)))
+            .distinct()
+            .toList();
+    if (affected.size() > MAX_TABLES) {
+      capture.addWarnings(
+          "%d tables have problems, of which %d are listed; fix those to see the others"
+              .formatted(affected.size(), MAX_TABLES));
+    }
     parts.add(capture.build());
-    Stream.of(leftOut, incomplete, failing, restarting, suspects)
-        .flatMap(
-            findings ->
-                findings.keySet().stream().sorted(Comparator.comparing(TableName::toString)))
-        .distinct()
-        .limit(MAX_TABLES)
-        .forEach(table -> parts.add(part(table)));
+    affected.stream().limit(MAX_TABLES).forEach(table -> parts.add(part(table)));
     return parts;
   }
 

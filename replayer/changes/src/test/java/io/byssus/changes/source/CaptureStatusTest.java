@@ -1,0 +1,26 @@
+package io.byssus.changes.source;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.byssus.tables.TableName;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class CaptureStatusTest {
+  @Test
+  void aWarningCountsTheTablesIfSomeAreNotListed() {
+    CaptureStatus status = CaptureStatus.start("many-tables");
+    status.end("many-tables");
+    for (int i = 0; i < 100; i++) {
+      status.leftOut(TableName.parse("shop.t" + i), "it has no primary key");
+    }
+    assertEquals(List.of(), status.parts().get(0).getWarningsList());
+
+    status.leftOut(TableName.parse("shop.last"), "it has no primary key");
+
+    assertEquals(101, status.parts().size());
+    assertEquals(
+        List.of("101 tables have problems, of which 100 are listed; fix those to see the others"),
+        status.parts().get(0).getWarningsList());
+  }
+}
