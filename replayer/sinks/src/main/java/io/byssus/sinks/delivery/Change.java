@@ -49,6 +49,10 @@ public record Change(
     this(key, rowOf(key), type, snapshot, body, offset, timeMs, Position.UNKNOWN);
   }
 
+  Change as(Type other) {
+    return new Change(key, row, other, snapshot, body, offset, timeMs, position);
+  }
+
   /** This change with a position. */
   public Change at(Position known) {
     return new Change(key, row, type, snapshot, body, offset, timeMs, known);

@@ -77,8 +77,9 @@ final class OutputDifference {
       digests.put(change.row(), before | (before == digest(change) ? 0 : 1));
     }
     if (change.offset() >= plan.alignment().newSince() && !change.snapshot() && isLater(change)) {
+      Change typed = typed(change);
       found.put(change.row(), change.offset());
-      output.accept(change);
+      output.accept(typed);
     }
   }
 
@@ -103,6 +104,18 @@ final class OutputDifference {
   /** Whether the row of a change differs between the ends of the outputs. */
   boolean differs(Change change) {
     return compares() && (digests.get(change.row()).orElse(ABSENT) & 1) == 1;
+  }
+
+  /** The receiver knows the old output, in which a row that the new one creates may exist. */
+  Change typed(Change change) {
+    if (!compares()
+        || change.deleted()
+        || !change.sendable()
+        || found.get(change.row()).isPresent()) {
+      return change;
+    }
+    boolean existed = (digests.get(change.row()).orElse(ABSENT) & ~1L) != ABSENT;
+    return change.as(existed ? Change.Type.UPDATED : Change.Type.CREATED);
   }
 
   /** Whether {@link #find} has output this change. */

@@ -152,7 +152,7 @@ final class PartitionReader {
             (change, recent) -> {
               Condition condition = recent ? Condition.UNLESS_DELIVERED : Condition.IF_DIFFERENT;
               if (!difference.wasFound(change)) {
-                output.accept(delivery(after, change, condition), cursor);
+                output.accept(delivery(after, difference.typed(change), condition), cursor);
               }
             },
             () -> {
