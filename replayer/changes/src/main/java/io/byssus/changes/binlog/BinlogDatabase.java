@@ -177,8 +177,7 @@ public final class BinlogDatabase implements Database {
         || (usesTls(config) && TLS_FAILURE.matcher(String.valueOf(e.getMessage())).find());
   }
 
-  /** Describes a failure to connect, with the next step if there is one. */
-  String unreachable(SQLException e) {
+  private String unreachable(SQLException e) {
     String database = name();
     String message = String.valueOf(e.getMessage());
     if (e.getErrorCode() == TLS_REQUIRED) {

@@ -205,9 +205,10 @@ final class ServerConnections {
       throw new ConnectException(moved);
     }
     SQLException failure = address.failure().orElse(null);
-    if (failure != null && address.isAwaited() && database.isRejection(failure)) {
+    if (failure != null && database.isRejection(failure)) {
       // Only a new task reads the password and the certificates again.
-      throw new ConnectException(database.unreachable(failure));
+      throw new ConnectException(
+          "the database rejected the login of the capture user: " + failure.getMessage());
     }
   }
 

@@ -80,11 +80,6 @@ public final class AddressCheck implements AutoCloseable {
         : "a new connection to its database has failed (the replayer's log has the cause)";
   }
 
-  /** Whether a request has had no successful check yet. */
-  public boolean isAwaited() {
-    return awaited > passed;
-  }
-
   /** The failure of the latest check. */
   public Optional<SQLException> failure() {
     return Optional.ofNullable(failure);
@@ -115,7 +110,7 @@ public final class AddressCheck implements AutoCloseable {
     if (awaitedUrgently > passed && failure == null) {
       return Duration.ZERO;
     }
-    return isAwaited() ? MIN_INTERVAL : IDLE_INTERVAL;
+    return awaited > passed ? MIN_INTERVAL : IDLE_INTERVAL;
   }
 
   /** Does not wait for a running check, which ends within its connection's timeouts. */

@@ -90,7 +90,7 @@ class ServerConnectionsTest {
   }
 
   @Test
-  void aRejectedLoginEndsTheTaskIfAProbeIsWaiting() throws Exception {
+  void aRejectedLoginEndsTheTaskSoThatTheNextReadsTheNewPassword() throws Exception {
     Servers.mariadb().execute("CREATE USER rotated", "GRANT BINLOG MONITOR ON *.* TO rotated");
     Configuration jdbc =
         settings(Servers.mariadb().port())
@@ -103,7 +103,7 @@ class ServerConnectionsTest {
       AddressCheck check = check(server);
       Servers.mariadb().execute("ALTER USER rotated IDENTIFIED BY 'second'");
       Supplier<Optional<String>> request = check.request(false);
-      assertTrue(failure(server).contains("rejected user 'rotated'"), failure(server));
+      assertTrue(failure(server).contains("rejected the login"), failure(server));
       assertTrue(request.get().isPresent());
     } finally {
       server.stop();

@@ -2,7 +2,6 @@ package io.byssus.changes.database;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.sql.SQLException;
@@ -52,7 +51,6 @@ class AddressCheckTest {
 
     responses.release();
     until(() -> second.get().isEmpty() && third.get().isEmpty());
-    assertFalse(check.isAwaited());
     assertEquals(2, logins.get());
   }
 
