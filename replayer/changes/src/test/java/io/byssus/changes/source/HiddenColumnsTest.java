@@ -69,8 +69,18 @@ class HiddenColumnsTest {
     }
 
     capture.stopTask();
+    int beforeRequest = records.size();
     capture.request(new SnapshotRequest(Optional.empty(), List.of()));
     execute("UPDATE users SET city = 'Oslo'", "UPDATE part SET passport = 'SECRET-3'");
+    await(
+        true,
+        () ->
+            records.stream()
+                .skip(beforeRequest)
+                .filter(Capture.Written::isEnd)
+                .map(end -> end.table().table())
+                .toList()
+                .containsAll(List.of("harmless", "users")));
     await(Map.of("1", ADA + ",\"city\":\"Oslo\"}"), () -> mirror("users"));
     assertEquals(List.of("backup", "moved", "part"), withheld());
     assertTrue(warnings().contains("such as copied._users_del"), warnings());

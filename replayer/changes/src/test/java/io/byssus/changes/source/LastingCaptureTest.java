@@ -111,7 +111,7 @@ class LastingCaptureTest {
     try (var capture = Capture.of("unseen", Capture.spec(database.port(), "unseen.*"))) {
       capture.untilReady();
       capture.stopTask();
-      database.execute("DROP TABLE unseen.b");
+      database.execute("SET sql_log_bin = 0", "DROP TABLE unseen.b");
       capture.request(ALL);
       List<Capture.Written> all = capture.until(ends(7));
       assertEquals(Map.of("1", "{\"id\":1}"), Mirror.of(new TableName("unseen", "a"), all));
