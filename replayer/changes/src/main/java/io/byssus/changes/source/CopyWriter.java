@@ -15,7 +15,6 @@ import java.io.UncheckedIOException;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.apache.kafka.connect.source.SourceRecord;
 
 /**
@@ -137,11 +136,10 @@ final class CopyWriter implements AutoCloseable {
     }
   }
 
-  /** Consumers could apply a delete with the columns of an earlier key to a row that exists. */
+  /** Consumers could apply a delete with other or reordered key columns to a row that exists. */
   private boolean hasCurrentKey(Row row) throws IOException {
     Optional<List<String>> columns = copy.keyColumns();
-    return columns.isEmpty()
-        || Set.copyOf(columns.get()).equals(Set.copyOf(RowJson.names(row.keyJson())));
+    return columns.isEmpty() || columns.get().equals(RowJson.names(row.keyJson()));
   }
 
   @Override

@@ -207,9 +207,7 @@ final class TableCopies implements AutoCloseable {
     satisfied = due.start(current);
     TableName table = current.table();
     if (status.isLeftOut(table)) {
-      if (current.isWatermark() && topics.exists(table)) {
-        out.watermark(table, current.request().watermark(), position, records);
-      }
+      out.watermarkOfUncaptured(table, current.request(), position, records);
       skip(position, records);
       return;
     }
@@ -230,6 +228,7 @@ final class TableCopies implements AutoCloseable {
       // The stream reports the end of a table whose definition it still has.
       if (!database.isKnown(table)) {
         out.gone(table, position, records);
+        out.watermarkOfUncaptured(table, current.request(), position, records);
       }
       log.info(
           "Skipping the snapshot of {}: the table does not exist or has no primary key", table);

@@ -144,6 +144,18 @@ final class TopicRecords {
     records.addAll(everywhere(table, ControlRecords.watermarkKey(), p -> value, position));
   }
 
+  /** Adds the watermark of a request, if any, for a table that is left out or gone. */
+  void watermarkOfUncaptured(
+      TableName table, SnapshotRequest request, Position position, List<SourceRecord> records) {
+    if (!request.watermark().isEmpty() && topics.exists(table)) {
+      boolean forgotten = !topics.tables().contains(table);
+      watermark(table, request.watermark(), position, records);
+      if (forgotten) {
+        topics.forget(table);
+      }
+    }
+  }
+
   /**
    * Adds the last record once more, with another position: a record commits one alone, and saying
    * twice that a snapshot has ended changes nothing.

@@ -23,6 +23,11 @@ final class ModelTopics extends TableTopics {
   }
 
   @Override
+  boolean exists(TableName table) {
+    return table.equals(only);
+  }
+
+  @Override
   Optional<TableName> table(String topic) {
     return Optional.of(only);
   }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.mariadb.EmbeddedMariaDb;
+import io.byssus.tables.RowKey;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.TableName;
 import java.sql.Connection;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -102,6 +104,10 @@ class TableCopiesTest {
       database.execute("ALTER TABLE mended.t DROP PRIMARY KEY, ADD PRIMARY KEY (id, v)");
       all = capture.until(ends(4));
       assertEquals(2, Mirror.byKey(table, all).size());
+      database.execute("ALTER TABLE mended.t DROP PRIMARY KEY, ADD PRIMARY KEY (v, id)");
+      all = capture.until(ends(4));
+      assertEquals(
+          Set.of(new RowKey("20", "2"), new RowKey("30", "3")), Mirror.byKey(table, all).keySet());
       assertEquals(
           List.of("{\"id\":1}"),
           all.stream().filter(r -> r.value() == null).map(Capture.Written::key).toList());
