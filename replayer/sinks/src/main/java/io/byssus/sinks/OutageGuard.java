@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -31,11 +32,13 @@ import java.util.stream.Stream;
  * probe; their versions make that harmless. Decision 0098 has the reasons.
  *
  * @param newest reads the newest rows of a partition's table, newest first; blocks
+ * @param deletions reads the {@link LaterDeletions} of rows; blocks
  * @param probes runs the probes
  */
 record OutageGuard(
     SinkTarget target,
     Function<TablePartition, List<Witness>> newest,
+    BiFunction<TablePartition, List<RowChange>, List<RowChange>> deletions,
     RejectionPlanner planner,
     Executor probes)
     implements SinkTarget {
@@ -84,35 +87,47 @@ record OutageGuard(
             .max(Comparator.comparingLong(RowChange::offset));
     return witness.isPresent()
         ? confirm(from, refused, witness)
-        : CompletableFuture.supplyAsync(() -> probe(from, rejected), probes)
-            .thenCompose(
-                accepted -> accepted ? confirm(from, refused, witness) : outage(from, refused));
+        : CompletableFuture.completedFuture(refused)
+            .thenComposeAsync(all -> probe(from, all), probes);
   }
 
-  /** Returns whether the target accepts a witness from Kafka. */
-  private boolean probe(TablePartition from, List<RowChange> rejected) {
+  /** Looks for a witness in Kafka. Rows that have been deleted since need none. */
+  private CompletableFuture<List<RefusedRow>> probe(TablePartition from, List<RefusedRow> refused) {
+    List<RowChange> rejected = rejected(refused);
     if (!planner.mayProbe(from.table(), rejected)) {
-      return false;
+      return outage(from, refused);
     }
+    List<Witness> candidates = newest.apply(from);
     Set<RowKey> failing = new HashSet<>();
     rejected.forEach(row -> failing.add(row.key()));
-    for (var group : witnesses(from, rejected).entrySet()) {
+    for (var group : witnesses(from, rejected, candidates).entrySet()) {
       List<RowChange> rows = group.getValue();
-      List<RefusedRow> refused =
+      List<RefusedRow> result =
           Topics.get(attempt(group.getKey(), new RowChanges(rows)), "probe the target");
-      if (!without(rows, refused).isEmpty()) {
-        return true;
+      if (!without(rows, result).isEmpty()) {
+        return confirm(from, refused, Optional.empty());
       }
       rows.forEach(row -> failing.add(row.key()));
     }
+    if (areDeleted(from, rejected, candidates)) {
+      return CompletableFuture.completedFuture(
+          refused.stream().filter(row -> !row.byTarget()).toList());
+    }
     planner.probeFailed(from.table(), failing.size() >= OUTAGE_ROWS);
-    return false;
+    return outage(from, refused);
+  }
+
+  /** Is false if the table has later rows, so that no probe reads the backlog of an outage. */
+  private boolean areDeleted(TablePartition from, List<RowChange> rejected, List<Witness> rows) {
+    RowChange last = rejected.get(rejected.size() - 1);
+    return rows.stream().noneMatch(one -> one.follows(from, last))
+        && rejected.stream().allMatch(row -> row.state() instanceof TableRecord.Written)
+        && deletions.apply(from, rejected).size() == rejected.size();
   }
 
   /** An idle table has no later rows, so after a delay its last few rows also count. */
   private Map<TablePartition, List<RowChange>> witnesses(
-      TablePartition from, List<RowChange> rejected) {
-    List<Witness> rows = newest.apply(from);
+      TablePartition from, List<RowChange> rejected, List<Witness> rows) {
     RowChange last = rejected.get(rejected.size() - 1);
     long sinceMs =
         !rows.isEmpty() && planner.mayProbeOlderRows(from.table(), rejected)

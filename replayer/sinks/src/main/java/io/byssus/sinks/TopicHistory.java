@@ -80,7 +80,7 @@ record TopicHistory(
 
   /** Wraps a target, so that its outages cause no dead letters. */
   SinkTarget guard(SinkTarget target) {
-    return new OutageGuard(target, this::newest, rejections, probes);
+    return new OutageGuard(target, this::newest, this::deletions, rejections, probes);
   }
 
   @Override

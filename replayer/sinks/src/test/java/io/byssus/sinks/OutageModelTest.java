@@ -38,7 +38,9 @@ final class OutageModelTest {
     /** Witnesses are also read from Kafka. */
     PROBE,
     /** The guard remembers an outage, and waits for the end of its repair. */
-    RECOVERY_DELAY
+    RECOVERY_DELAY,
+    /** A rejected row that has been deleted needs no witness. */
+    DELETED_ROWS
   }
 
   private enum Fault {
@@ -107,6 +109,17 @@ final class OutageModelTest {
       int invalid = random.nextInt(OutageGuard.OUTAGE_ROWS);
       table.put(KEYS, "valid");
       IntStream.range(0, invalid).forEach(id -> table.put(id, "invalid"));
+      settle();
+      // The table's only rows are invalid, and are then deleted.
+      IntStream.rangeClosed(0, KEYS).forEach(table::delete);
+      int only = 1 + random.nextInt(KEYS);
+      IntStream.range(0, only).forEach(id -> table.put(id, "invalid"));
+      pass(random.nextInt(40));
+      IntStream.range(0, only).forEach(table::delete);
+      settle();
+    }
+
+    private void settle() {
       for (long end = second + 300; second < end && !caughtUp(); ) {
         pass(1);
       }
@@ -176,7 +189,9 @@ final class OutageModelTest {
         planner = new RejectionPlanner(this);
       }
       SinkTarget target =
-          keeps(Rule.WITNESS) ? new OutageGuard(this, this::newest, planner, Runnable::run) : this;
+          keeps(Rule.WITNESS)
+              ? new OutageGuard(this, this::newest, this::deletions, planner, Runnable::run)
+              : this;
       if (new BatchCarrier(target, this)
           .carry(table.partition(number), PartitionBatch.of(records), records)
           .isCompletedExceptionally()) {
@@ -202,6 +217,15 @@ final class OutageModelTest {
                           row.timestampMs() + shift)))
           .sorted(Witness.NEWEST_FIRST)
           .toList();
+    }
+
+    private List<RowChange> deletions(TablePartition of, List<RowChange> rows) {
+      var later = new LaterDeletions(rows);
+      if (keeps(Rule.DELETED_ROWS)) {
+        List<ConsumerRecord<byte[], byte[]>> all = table.partitions.get(of.partition());
+        later.add(PartitionBatch.of(all.subList((int) rows.get(0).offset(), all.size())));
+      }
+      return later.deletions();
     }
 
     private boolean rejects(RowChange row) {
