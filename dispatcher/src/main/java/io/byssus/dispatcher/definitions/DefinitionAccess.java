@@ -77,6 +77,18 @@ final class DefinitionAccess {
         .ifPresent(spec -> requireIndirect(name, spec, graph.specs(inputs)));
   }
 
+  /** Whether {@link #requireToServe} would pass. */
+  boolean mayServe(DefinitionName name, Generation generation, DefinitionGraph graph) {
+    List<DefinitionName> inputs = StoredDefinitions.inputs(generation);
+    return StoredDefinitions.spec(name, generation)
+        .map(
+            spec ->
+                needs(name, spec, inputs).stream().allMatch(caller::may)
+                    && kindOf(name).indirectNeeds(spec, graph.specs(inputs)).stream()
+                        .allMatch(caller::may))
+        .orElseGet(() -> caller.may(Permission.MANAGE_CLUSTER));
+  }
+
   /** Requires the permissions that depend on the specs of a definition's inputs. */
   void requireIndirect(DefinitionName name, Object spec, Map<DefinitionName, Object> inputs) {
     kindOf(name).indirectNeeds(spec, inputs).forEach(caller::require);

@@ -114,10 +114,14 @@ final class DefinitionApplier {
     }
     List<DefinitionText> texts = definitions.stream().map(each -> text(each, graph)).toList();
     boolean reconnects = clusterFormat >= Formats.RECONNECTIONS;
-    List<DefinitionText> storable =
-        reconnects
-            ? texts
-            : texts.stream().map(text -> text.toBuilder().clearReconnections().build()).toList();
+    List<DefinitionText> storable = new ArrayList<>();
+    for (DefinitionText text : texts) {
+      DefinitionText.Builder kept = text.toBuilder().clearReconnections();
+      text.getReconnectionsList().stream()
+          .filter(change -> reconnects && isPermitted(text, change, graph))
+          .forEach(kept::addReconnections);
+      storable.add(kept.build());
+    }
     List<AppliedDefinition> applied =
         access.hidingNames(() -> stored.store(storable, validateOnly));
     Map<Integer, AppliedDefinition> byLine = new TreeMap<>();
@@ -133,6 +137,14 @@ final class DefinitionApplier {
                 + " (in a restore drill, with --drill)");
       }
       List<Reconnection> reconnections = texts.get(i).getReconnectionsList();
+      for (Reconnection change : reconnections) {
+        if (reconnects && !storable.get(i).getReconnectionsList().contains(change)) {
+          warnings.add(
+              ("generation %d keeps its connection settings, because you lack a permission for"
+                      + " something that it uses; to change them, apply with those permissions")
+                  .formatted(change.getGeneration()));
+        }
+      }
       if (applied.get(i).getInPlace()) {
         if (reconnections.stream().anyMatch(Reconnection::getNewAddress)) {
           warnings.add(
@@ -151,6 +163,15 @@ final class DefinitionApplier {
           definition.line(), result.setDefinition(access.shown(result.getDefinition())).build());
     }
     return List.copyOf(byLine.values());
+  }
+
+  /** Checks the new text, because the caller may have lost access to the replaced secret. */
+  private boolean isPermitted(DefinitionText text, Reconnection change, DefinitionGraph graph) {
+    var name = new DefinitionName(text.getKind(), text.getName());
+    return graph.generations(name).stream()
+        .filter(generation -> generation.getNumber() == change.getGeneration())
+        .map(generation -> generation.toBuilder().setYaml(change.getYaml()).build())
+        .allMatch(generation -> access.mayServe(name, generation, graph));
   }
 
   private void requireInputs(DefinitionGraph graph) {
