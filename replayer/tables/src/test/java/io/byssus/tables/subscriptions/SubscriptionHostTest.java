@@ -115,7 +115,8 @@ final class SubscriptionHostTest {
           request,
           caller,
           name -> generations.get(0).getNumber(),
-          number -> TableInput.topics("test", from, number));
+          number -> TableInput.topics("test", from, number),
+          tables -> List.of());
     }
   }
 
