@@ -152,6 +152,34 @@ final class DefinitionAccessTest {
   }
 
   @Test
+  void aNewLoginReachesOnlyTheGenerationsThatTheCallerCouldApply() {
+    String address = "127.0.0.1:" + FreePorts.nextUntilExit();
+    String sink =
+        definition(
+            "Sink",
+            "feed",
+            "from: %s, redis: {address: '" + address + "', key: key.id, passwordFile: %s}");
+    DefinitionsClient admin = cluster.admin().definitions();
+    admin.apply(
+        definition("ChangeSource", "closed", "namespace: absent, partitions: 1")
+            + definition("ChangeSource", "open", "namespace: absent, partitions: 1")
+            + sink.formatted("closed", "first"));
+    String secret = "read secret/second@" + address;
+    String changed = sink.formatted("open", "second");
+
+    user.grant("manage Sink/feed", "read ChangeSource/open", secret);
+    String limited = definitions.validate(changed).get(0).warnings().toString();
+    assertTrue(limited.contains("keeps its connection settings"), limited);
+
+    user.grant("manage Sink/feed", "read ChangeSource/*", secret);
+    String full = definitions.validate(changed).get(0).warnings().toString();
+    assertFalse(full.contains("keeps its connection settings"), full);
+    admin.delete("Sink", "feed");
+    admin.delete("ChangeSource", "closed");
+    admin.delete("ChangeSource", "open");
+  }
+
+  @Test
   void aSubscriptionNeedsReadOnTheDefinitionAndItsNamespace() {
     cluster.admin().definitions().apply(signal("taps", "topic: taps, keepFor: 1h"));
     cluster.admin().signals().send("taps", List.of("{\"user\":\"ada\"}"));
