@@ -12,14 +12,21 @@ import java.util.Comparator;
  * @param offset bytes from the start of the file
  * @param gtid the transaction of a change, or null
  * @param row the index of a changed row within its event
+ * @param server the {@code server_id} of the server that has the file; 0 if it is not needed
  */
-record BinlogPosition(String file, long offset, String gtid, int row) implements LogPosition {
+record BinlogPosition(String file, long offset, String gtid, int row, long server)
+    implements LogPosition {
   private static final Comparator<BinlogPosition> ORDER =
       Comparator.comparingLong((BinlogPosition p) -> number(p.file))
           .thenComparingLong(BinlogPosition::offset);
 
   BinlogPosition(String file, long offset) {
-    this(file, offset, null, 0);
+    this(file, offset, null, 0, 0);
+  }
+
+  /** The same position with its server, which subscriptions need to compare published positions. */
+  BinlogPosition on(long serverId) {
+    return new BinlogPosition(file, offset, gtid, row, serverId);
   }
 
   @Override
@@ -33,6 +40,7 @@ record BinlogPosition(String file, long offset, String gtid, int row) implements
     json.writeStringField("file", file);
     json.writeNumberField("pos", offset);
     json.writeNumberField("row", row);
+    json.writeNumberField("server", server);
   }
 
   /** The number at the end of a file's name. */

@@ -57,6 +57,7 @@ final class BinlogTableCopy extends ChunkedCopy {
   private final TableSchema schema;
   private final Table table;
   private final long revision;
+  private final long serverId;
   private String lock;
   private Connection jdbc;
   private List<String> columns;
@@ -81,6 +82,7 @@ final class BinlogTableCopy extends ChunkedCopy {
     this.known = known;
     this.id = id;
     connection = server.open();
+    serverId = server.id();
     revision = known.revision(id);
     schema = known.schemaFor(id);
     table = known.tableFor(id);
@@ -111,7 +113,7 @@ final class BinlogTableCopy extends ChunkedCopy {
           keys == null
               ? KeyCondition.ALL
               : KeyCondition.of(table, keys.stream().map(List::of).toList());
-      start(request.isEmpty() ? mark() : commits.position(jdbc(), topic));
+      start(request.isEmpty() ? mark() : commits.position(jdbc(), topic).on(serverId));
     }
     return true;
   }
@@ -234,7 +236,7 @@ final class BinlogTableCopy extends ChunkedCopy {
   @Override
   protected LogPosition mark() throws SQLException {
     barrier = null;
-    return new ServerState(jdbc()).binlogEnd();
+    return new ServerState(jdbc()).binlogEnd().on(serverId);
   }
 
   @Override

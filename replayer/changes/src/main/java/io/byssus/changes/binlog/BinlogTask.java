@@ -293,7 +293,8 @@ final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetC
         source.getString("file"),
         source.getInt64("pos"),
         source.getString("gtid"),
-        source.getInt32("row"));
+        source.getInt32("row"),
+        server.id());
   }
 
   @Override

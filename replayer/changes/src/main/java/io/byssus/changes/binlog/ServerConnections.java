@@ -102,6 +102,11 @@ final class ServerConnections {
     };
   }
 
+  /** The {@code server_id} of the server, once a connection has reached it. */
+  long id() {
+    return identity.get().serverId();
+  }
+
   /** Queries the end of the binlog, on a connection that stays open while it is used. */
   LogEnd end(Function<BinlogPosition, BinlogBarrier> barrier) throws DatabaseException {
     probes = probes == null ? open() : probes;

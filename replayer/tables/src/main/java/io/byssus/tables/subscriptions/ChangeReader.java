@@ -141,6 +141,7 @@ final class ChangeReader {
     long file = 0;
     long position = 0;
     int row = 0;
+    long server = 0;
     while (parser.nextToken() == JsonToken.FIELD_NAME) {
       String field = parser.currentName();
       JsonToken token = parser.nextToken();
@@ -154,10 +155,11 @@ final class ChangeReader {
         case "timeline" -> file = parser.getValueAsLong();
         case "pos", "lsn" -> position = parser.getValueAsLong();
         case "row" -> row = parser.getValueAsInt();
+        case "server" -> server = parser.getValueAsLong();
         default -> {}
       }
     }
-    return new CommitPosition(file, position, row);
+    return new CommitPosition(file, position, row, server);
   }
 
   private static String text(byte[] json, int from, int to) {

@@ -312,12 +312,6 @@ final class Subscription {
     CommitPosition committed = read.committed();
     var after = before.toBuilder().setNextOffset(record.offset() + 1);
     after.setAfterDeletion(record.value() != null && read.change().getKind() == ChangeKind.DELETED);
-    if (!committed.equals(CommitPosition.UNKNOWN)) {
-      after
-          .setCommitFile(committed.file())
-          .setCommitPosition(committed.position())
-          .setCommitRow(committed.row());
-    }
     // A deletion's tombstone is no news; one without its deletion is all that compaction has left.
     boolean news =
         read.change().getKind() != ChangeKind.CHANGE_KIND_UNSPECIFIED
@@ -325,6 +319,7 @@ final class Subscription {
     if (read.change().getCommitMs() == 0) {
       read.change().setCommitMs(record.timestamp());
     }
+    committed.addTo(after, read.change().getCommitMs());
     if (derived.isPresent()) {
       markFirstLoad(read, record, after);
     } else if (read.isLogged()) {
@@ -337,7 +332,7 @@ final class Subscription {
           read.row()
               .filter(
                   row ->
-                      place.had(table, row, committed)
+                      place.had(table, row, committed, timeMs)
                           || (history && place.passed(table, row, timeMs)))
               .isPresent();
       Change change =

@@ -79,15 +79,8 @@ final class SubscriptionPlace {
   }
 
   /** Whether a change of a row was sent before, in the generation before this one. */
-  boolean had(TableName table, RowKey row, CommitPosition committed) {
-    return !committed.equals(CommitPosition.UNKNOWN)
-        && before(table, row)
-            .map(
-                at ->
-                    new CommitPosition(
-                        at.getCommitFile(), at.getCommitPosition(), at.getCommitRow()))
-            .filter(seen -> committed.compareTo(seen) <= 0)
-            .isPresent();
+  boolean had(TableName table, RowKey row, CommitPosition committed, long commitMs) {
+    return before(table, row).filter(seen -> committed.isIn(seen, commitMs)).isPresent();
   }
 
   /** Whether the subscriber had passed a time in the generation before this one. */

@@ -55,7 +55,7 @@ class CursorFuzzTest {
     }
     for (int partition = 0; partition < PARTITIONS; partition++) {
       place.of(TABLE, partition).ifPresent(at -> assertTrue(at.getNextOffset() >= 0, cursor));
-      place.had(TABLE, RowKey.of(List.of("row " + partition)), new CommitPosition(1, 1, 1));
+      place.had(TABLE, RowKey.of(List.of("row " + partition)), new CommitPosition(1, 1, 1, 1), 1);
     }
     assertEquals(place.cursor(), SubscriptionPlace.read(place.cursor()).cursor());
   }
