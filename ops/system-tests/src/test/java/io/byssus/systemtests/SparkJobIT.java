@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The packed data sources on Spark's own jars, where no library has the version that ours need. */
 @Tag("slow")
-final class SparkJobIT {
+public final class SparkJobIT {
   private static final SparkInstallation SPARK =
       new SparkInstallation(Path.of("..", "..", "client-sdk"));
   private static final Duration LIMIT = Duration.ofMinutes(5);
@@ -69,7 +69,8 @@ final class SparkJobIT {
   }
 
   /** Starts a main class or source file in a local Spark that has the packed data sources. */
-  static void start(ChildProcess job, Path folder, String... mainAndArguments) throws IOException {
+  public static void start(ChildProcess job, Path folder, String... mainAndArguments)
+      throws IOException {
     List<String> command = TestJvm.command(512);
     command.addAll(SPARK.moduleOptions());
     command.addAll(

@@ -1,0 +1,9 @@
+package io.byssus.systemtests.counting;
+
+/** The ways in which changes leave Byssus. */
+enum Consumer {
+  WEBHOOK,
+  SUBSCRIBER,
+  EVENT_STREAM,
+  ICEBERG
+}

@@ -1,0 +1,45 @@
+package io.byssus.systemtests.counting;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** The events that one consumer has received, in their order. Thread-safe. */
+final class Inbox {
+  private final List<Arrival> arrivals = new ArrayList<>();
+  private final List<String> violations = new ArrayList<>();
+
+  /**
+   * One event.
+   *
+   * @param ignored whether the manual tells the consumer to ignore it, because of its sequence
+   */
+  record Arrival(RowState state, boolean ignored) {}
+
+  synchronized void add(RowState state) {
+    arrivals.add(new Arrival(state, false));
+  }
+
+  synchronized void addIgnored(RowState state) {
+    arrivals.add(new Arrival(state, true));
+  }
+
+  /** Records a breach of the consumer's protocol. */
+  synchronized void addViolation(String text) {
+    violations.add(text);
+  }
+
+  synchronized List<Arrival> arrivals() {
+    return List.copyOf(arrivals);
+  }
+
+  synchronized List<String> violations() {
+    return List.copyOf(violations);
+  }
+
+  /** Whether an insert or update with a higher number has arrived. */
+  synchronized boolean hasPassed(int number) {
+    return arrivals.stream()
+        .mapToInt(arrival -> arrival.state().number())
+        .anyMatch(each -> each > number && each != RowState.DELETED);
+  }
+}
