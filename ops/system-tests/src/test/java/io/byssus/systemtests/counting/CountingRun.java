@@ -8,10 +8,13 @@ import io.byssus.runtime.Await;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /** Performs one plan on a pipeline of its own, and counts what the consumers have received. */
@@ -124,18 +127,27 @@ final class CountingRun {
   private void tally(
       Consumer consumer, List<Change> journal, Consumers consumers, Set<MissedPeriod> warnings) {
     tallies.put(
-        consumer,
-        Tally.of(
-            journal, consumers.inbox(consumer), warnings, change -> mayRepeat(consumer, change)));
+        consumer, Tally.of(journal, consumers.inbox(consumer), warnings, mayRepeat(consumer)));
   }
 
   /**
    * A webhook delivers at least once. Subscriptions deliver once, except that capture may repeat
-   * the last transaction of a binlog after a failover.
+   * the last captured transaction of a binlog after a failover. That transaction can be from an
+   * earlier action.
    */
-  private boolean mayRepeat(Consumer consumer, Change change) {
-    return consumer == WEBHOOK
-        || (plan.engine() != Engine.POSTGRESQL && change.action() == Action.SWITCH_PRIMARY);
+  private Predicate<Change> mayRepeat(Consumer consumer) {
+    if (consumer == WEBHOOK) {
+      return change -> true;
+    }
+    int failovers =
+        plan.engine() == Engine.POSTGRESQL
+            ? 0
+            : Collections.frequency(plan.actions(), Action.SWITCH_PRIMARY);
+    Set<Instant> transactions = new HashSet<>();
+    return change -> {
+      transactions.add(change.began());
+      return transactions.size() <= failovers;
+    };
   }
 
   /** Records a failure as a problem, so that the changes up to it are still counted. */
