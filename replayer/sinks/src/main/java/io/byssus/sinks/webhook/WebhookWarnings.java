@@ -16,7 +16,7 @@ final class WebhookWarnings {
     String effect =
         replay || comparison != Comparison.NONE
             ? "only the latest state of each row that differs was sent, and not the states before"
-                  + " it"
+                + " it"
             : "changes of that period may not have been sent" + REMEDY;
     return new SkippedChanges(
         gap.fromMs(),
