@@ -15,11 +15,13 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyOut;
 
 /** Fails if an upgrade of the driver removes or bypasses the private fields of the filter. */
+@Tag("integration")
 class TruncatingInputTest {
   private static final String URL =
       "jdbc:postgresql://127.0.0.1:%d/shop?user=app&sslmode=disable&gssEncMode=disable"
