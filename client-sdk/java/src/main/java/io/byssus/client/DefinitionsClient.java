@@ -54,7 +54,7 @@ public final class DefinitionsClient {
 
   /**
    * Applies every definition of a text, or none where any has a problem. A changed definition is
-   * built anew beside the one in use, which serves until the new one is ready. A change of only the
+   * rebuilt, and the current generation serves until the new one is ready. A change of only the
    * connection settings is made {@link AppliedDefinition#inPlace in place}.
    *
    * @param yaml one or more documents, of at most 1 MiB together

@@ -255,7 +255,7 @@ final class SinkOutagesTest {
                       && settings("heap-3").contains("gc_deletes=300s"));
       assertEquals(Map.of("index.gc_deletes", "300s"), retention.settings());
 
-      // The period also applies to existing markers. A second stands in for the five minutes.
+      // The period also applies to existing markers. The test shortens it to one second.
       search.ask("PUT", "/heap-3/_settings", Map.of("index.gc_deletes", "1s"));
       await().until(() -> versionMapBytes() < before / 100);
       System.out.printf("20000 deletions: %d bytes, then %d%n", before, versionMapBytes());

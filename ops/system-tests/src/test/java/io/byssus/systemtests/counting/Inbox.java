@@ -11,7 +11,7 @@ final class Inbox {
   /**
    * One event.
    *
-   * @param ignored whether the manual tells the consumer to ignore it, because of its sequence
+   * @param ignored whether the consumer must ignore it because of its sequence number
    */
   record Arrival(RowState state, boolean ignored) {}
 

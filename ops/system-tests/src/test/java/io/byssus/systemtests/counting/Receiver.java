@@ -16,7 +16,7 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
 
-/** A webhook's receiver that follows the manual's rules, and fails when it is told to. */
+/** A webhook receiver that follows the manual's rules. A test can make it fail. */
 final class Receiver implements AutoCloseable {
   static final String SECRET = "whsec_" + Base64.getEncoder().encodeToString(new byte[32]);
 

@@ -13,7 +13,7 @@ import org.postgresql.replication.LogSequenceNumber;
  * options were changed.
  *
  * <p>A new login needs a new owner of the publication, which changes the {@code xmin} of its row as
- * a new option does. The text therefore ends with the {@link #details} that tell the two apart.
+ * a new option does. The text therefore ends with the {@link #details} that distinguish them.
  */
 final class WalHistory {
   private static final int TIMELINE_DIGITS = 8;
