@@ -165,7 +165,9 @@
     <!-- The output of tests goes to target/*-reports, and the console gets the totals and failures of each module. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <test.list-classes>false</test.list-classes>
-    <argLine>-Xmx${test.heap} ${test.compiler} ${test.verifier} ${test.pages} -DBYSSUS_LOG_LEVEL=${test.log} -Druns=${runs} -Dtest.new-seeds=${test.new-seeds} -XX:+UseSerialGC -XX:MetaspaceSize=256m --enable-native-access=ALL-UNNAMED -Dcom.google.protobuf.use_unsafe_pre22_gencode ${test.jvm.extra} ${test.jvm.tier} ${test.jvm.module}</argLine>
+    <!-- A test method that takes longer is interrupted, after a thread dump. -->
+    <test.timeout>30m</test.timeout>
+    <argLine>-Xmx${test.heap} ${test.compiler} ${test.verifier} ${test.pages} -DBYSSUS_LOG_LEVEL=${test.log} -Druns=${runs} -Dtest.new-seeds=${test.new-seeds} -Djunit.jupiter.execution.timeout.default=${test.timeout} -Djunit.jupiter.execution.timeout.threaddump.enabled=true -XX:+UseSerialGC -XX:MetaspaceSize=256m --enable-native-access=ALL-UNNAMED -Dcom.google.protobuf.use_unsafe_pre22_gencode ${test.jvm.extra} ${test.jvm.tier} ${test.jvm.module}</argLine>
   </properties>
 
   <dependencyManagement>
@@ -1185,6 +1187,7 @@
         <test.class-data>use</test.class-data>
         <test.selected>faults | random</test.selected>
         <runs>all</runs>
+        <test.timeout>1d</test.timeout>
         <test.new-seeds>true</test.new-seeds>
         <test.list-classes>true</test.list-classes>
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>

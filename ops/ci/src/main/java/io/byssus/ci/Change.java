@@ -63,6 +63,11 @@ record Change(int step, String base, Map<String, Integer> lines, List<String> tr
     return new Change(periods.size(), base, lines, trailers);
   }
 
+  /** Whether the checkout lacks the early history, so that it miscounts the steps. */
+  static boolean isShallow(Path root) throws IOException, InterruptedException {
+    return git(root, "rev-parse", "--is-shallow-repository").strip().equals("true");
+  }
+
   private static String git(Path root, String... arguments)
       throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(List.of("git", "-c", "log.showSignature=false"));

@@ -79,6 +79,9 @@ public final class CiMain {
     out.printf(
         "Rotation step %d. Changed areas since %s: %s%n",
         change.step(), change.base(), names(planner.changedAreas()));
+    if (Change.isShallow(root)) {
+      out.println("WARNING: a shallow clone does not rotate; run 'git fetch --unshallow' first.");
+    }
     change.trailers().stream()
         .filter(name -> catalog.tests().stream().noneMatch(test -> test.isNamed(name)))
         .forEach(name -> out.println("Ignoring the trailer 'Test: " + name + "': no such test"));
@@ -116,12 +119,14 @@ public final class CiMain {
     }
     List<String> omitted = new ArrayList<>(catalog.tests().stream().map(SlowTest::name).toList());
     selected.forEach(each -> omitted.remove(each.test().name()));
-    List<String> affected =
-        planner.changed().stream()
-            .map(each -> each.test().name())
-            .filter(omitted::contains)
-            .toList();
-    omitted.removeAll(affected);
+    List<String> named = new ArrayList<>();
+    List<String> affected = new ArrayList<>();
+    for (Selection each : planner.changed()) {
+      if (omitted.remove(each.test().name())) {
+        (each.reason().equals(TestPlanner.TRAILER) ? named : affected).add(each.test().name());
+      }
+    }
+    out.println("Omitted, although a commit trailer names them: " + names(named));
     out.println("Omitted, although the change affects them: " + names(affected));
     out.println("Omitted, and not affected: " + names(omitted));
   }

@@ -31,6 +31,9 @@ final class TestPlanner {
   /** Leaves the running tests 20 minutes before CI's limit of 90. */
   static final Duration LAST_START = Duration.ofMinutes(70);
 
+  /** The reason for selecting a test that a commit names. */
+  static final String TRAILER = "commit trailer";
+
   private final Catalog catalog;
   private final Change change;
 
@@ -112,7 +115,7 @@ final class TestPlanner {
     Map<SlowTest, String> tests = new LinkedHashMap<>();
     catalog.tests().stream()
         .filter(test -> change.trailers().stream().anyMatch(test::isNamed))
-        .forEach(test -> tests.put(test, "commit trailer"));
+        .forEach(test -> tests.put(test, TRAILER));
     return tests;
   }
 

@@ -80,6 +80,17 @@ final class CiMainTest {
   }
 
   @Test
+  void aShallowCloneAndAnOmittedTrailerAreReported() throws Exception {
+    commitFourSteps();
+    git("22:00", "tag", "boundary", "HEAD~3");
+    Files.copy(root.resolve(".git/refs/tags/boundary"), root.resolve(".git/shallow"));
+    write(".ci/tests.txt", "8 2000 UpgradeTest#fromTwo store\n");
+    main().plan(root.resolve("plan.txt"), List.of());
+    assertPrinted("Omitted, although a commit trailer names them: UpgradeTest#fromTwo");
+    assertPrinted("a shallow clone does not rotate");
+  }
+
+  @Test
   void wrongOptionsAndRowsAreNamed() throws IOException {
     assertRefused("such as 1/3, got 4/3", "--all", "4/3");
     assertRefused("without a value: --base", "--base");

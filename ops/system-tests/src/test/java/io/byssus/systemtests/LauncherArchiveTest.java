@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -119,15 +121,17 @@ class LauncherArchiveTest {
     assertEquals(1, archives(lib).size());
   }
 
-  @Test
-  void byDefaultOnlyCommandsThatStartABrokerTrainWithOne() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"server", "local --help"})
+  void byDefaultOnlyCommandsThatStartABrokerTrainWithOne(String other) throws Exception {
     // In a checkout, because a distribution creates nothing if this test runs in a container.
     Path checkout = lib.getParent();
     Path state = Files.createDirectories(checkout.resolve("target/launcher/build")).getParent();
     Files.move(lib, state.resolve("build/lib"));
     Files.writeString(state.resolve("current"), "build");
 
-    for (var expected : List.of(Map.entry("server", ""), Map.entry("local", "--with-kafka"))) {
+    for (var expected :
+        List.of(Map.entry(other, ""), Map.entry("local", "--with-kafka"))) {
       assertFalse(finish(start("", expected.getKey()), 0).contains(FROM_ARCHIVE));
       Path record = temp.resolve("trainings/" + awaitTraining());
       awaitNoProcess();
@@ -198,9 +202,10 @@ class LauncherArchiveTest {
     assertEquals(1, archives(lib).size());
   }
 
-  private Process start(String creation, String role) throws IOException {
+  private Process start(String creation, String arguments) throws IOException {
     List<String> command = new ArrayList<>(prefix);
-    command.addAll(List.of(lib.resolveSibling("byssus").toString(), role));
+    command.add(lib.resolveSibling("byssus").toString());
+    command.addAll(List.of(arguments.split(" ", -1)));
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().keySet().retainAll(List.of("PATH"));
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
