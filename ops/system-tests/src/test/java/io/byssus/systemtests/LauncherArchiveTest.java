@@ -8,8 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +16,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +30,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the launcher's class-data archive in a distribution that consists of three classes. */
 @EnabledOnOs(OS.LINUX)
@@ -77,14 +78,14 @@ class LauncherArchiveTest {
         source("ByssusMain", MAIN.formatted("ByssusMain", "")),
         source("ClassDataTraining", MAIN.formatted("ClassDataTraining", "ByssusMain.main(none);")),
         source("ClusterTraining", TRAINING));
-    tool("jar", "-cf", built.resolve("command.jar").toString(), "-C", classes, ".");
+    tool("jar", "-cf", built.resolve("byssus-cli.jar").toString(), "-C", classes, ".");
   }
 
   @BeforeEach
   void unpack() throws Exception {
     lib = Files.createDirectories(temp.resolve("unpacked/lib"));
     Files.copy(SourceTree.find().root().resolve("byssus"), lib.resolveSibling("byssus"));
-    Files.copy(built.resolve("command.jar"), lib.resolve("command.jar"));
+    Files.copy(built.resolve("byssus-cli.jar"), lib.resolve("byssus-cli.jar"));
     Files.createDirectory(temp.resolve("trainings"));
     Files.createDirectory(temp.resolve("tmp"));
   }
@@ -130,8 +131,7 @@ class LauncherArchiveTest {
     Files.move(lib, state.resolve("build/lib"));
     Files.writeString(state.resolve("current"), "build");
 
-    for (var expected :
-        List.of(Map.entry(other, ""), Map.entry("local", "--with-kafka"))) {
+    for (var expected : List.of(Map.entry(other, ""), Map.entry("local", "--with-kafka"))) {
       assertFalse(finish(start("", expected.getKey()), 0).contains(FROM_ARCHIVE));
       Path record = temp.resolve("trainings/" + awaitTraining());
       awaitNoProcess();
@@ -154,10 +154,48 @@ class LauncherArchiveTest {
     Files.delete(temp.resolve("hold"));
     assertTrue(finish(start("foreground", "kv"), 0).contains(FROM_ARCHIVE));
     List<Path> outdated = archives(lib);
-    Files.setLastModifiedTime(lib.resolve("command.jar"), FileTime.from(Instant.EPOCH));
+    Files.setLastModifiedTime(lib.resolve("byssus-cli.jar"), FileTime.from(Instant.EPOCH));
     assertTrue(finish(start("foreground", "kv"), 0).contains(FROM_ARCHIVE));
     assertEquals(1, archives(lib).size());
     assertNotEquals(outdated, archives(lib));
+  }
+
+  @Test
+  void anArchiveOfOtherCodeWithTheSameSizeAndATruncatedOneAreNotUsed() throws Exception {
+    assertTrue(finish(start("foreground", "kv"), 0).contains(FROM_ARCHIVE));
+    Path archive = archives(lib).get(0);
+    Path jar = lib.resolve("byssus-cli.jar");
+    FileTime time = Files.getLastModifiedTime(jar);
+    byte[] original = Files.readAllBytes(jar);
+    byte[] other = original.clone();
+    // The modification time of the first entry.
+    other[10]++;
+    Files.setLastModifiedTime(Files.write(jar, other), time);
+    assertFalse(finish(start("never", "kv"), 0).contains(FROM_ARCHIVE));
+
+    Files.setLastModifiedTime(Files.write(jar, original), time);
+    assertTrue(finish(start("never", "kv"), 0).contains(FROM_ARCHIVE));
+    byte[] whole = Files.readAllBytes(archive);
+    Files.delete(archive);
+    Files.write(archive, Arrays.copyOf(whole, whole.length / 2));
+    assertFalse(finish(start("never", "kv"), 0).contains(FROM_ARCHIVE));
+    assertEquals(List.of(), archives(lib));
+  }
+
+  @Test
+  void theTrainingHoldsNoDescriptorOfTheCaller() throws Exception {
+    Files.createFile(temp.resolve("hold"));
+    prefix.addAll(List.of("bash", "-c", "exec \"$0\" \"$@\" 63>&1 200>&1"));
+    finish(start("background", "kv"), 0);
+    awaitTraining();
+  }
+
+  @Test
+  void aWarningOfTheJvmIsNotPartOfTheOutput() throws Exception {
+    String options = "BYSSUS_JAVA_OPTS='-XX:NewSize=32m -XX:MaxNewSize=16m'";
+    prefix.addAll(List.of("sh", "-c", options + " \"$0\" \"$@\" 2> \"$HOME/errors\""));
+    assertEquals("", finish(start("never", "kv"), 0));
+    assertTrue(Files.readString(temp.resolve("errors")).contains("[warning]"));
   }
 
   @Test
