@@ -27,9 +27,10 @@ public record Change(
    *
    * @param input increases with the offset of the input record that caused the change
    * @param log increases with the commit's position in the log of a SQL database
+   * @param server identifies that log, if each server of the database has its own
    */
-  public record Position(long input, long log) {
-    public static final Position UNKNOWN = new Position(0, 0);
+  public record Position(long input, long log, long server) {
+    public static final Position UNKNOWN = new Position(0, 0, 0);
   }
 
   /** What happened to the row. */

@@ -2,7 +2,9 @@ package io.byssus.sinks.delivery;
 
 import com.google.common.hash.Hashing;
 import io.byssus.sinks.delivery.Alignment.Comparison;
+import io.byssus.sinks.delivery.Alignment.Order;
 import io.byssus.sinks.delivery.Cursor.Handover;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -21,6 +23,11 @@ final class OutputDifference {
   /** The position of each row's last recent change in the old output. */
   private final KeyIndexes.Index positions;
 
+  /** For {@link Order#LOG}: the server of that position, and the latest of the row's times. */
+  private final KeyIndexes.Index servers;
+
+  private final KeyIndexes.Index times;
+
   /** The offset of each row's last change that {@link #find} has output. */
   private final KeyIndexes.Index found;
 
@@ -33,6 +40,8 @@ final class OutputDifference {
     // The comparison with the ledger covers all differences.
     this.comparison = plan.allRows() ? Comparison.NONE : plan.alignment().comparison();
     this.positions = indexes.open();
+    this.servers = indexes.open();
+    this.times = indexes.open();
     this.found = indexes.open();
     this.digests = indexes.open();
   }
@@ -68,6 +77,10 @@ final class OutputDifference {
     }
     if (change.offset() >= plan.alignment().oldSince() && !change.snapshot()) {
       positions.put(change.row(), plan.alignment().order().of(change));
+      if (plan.alignment().order() == Order.LOG) {
+        servers.put(change.row(), change.position().server());
+        times.put(change.row(), Math.max(change.timeMs(), times.get(change.row()).orElse(0L)));
+      }
     }
   }
 
@@ -84,9 +97,17 @@ final class OutputDifference {
   }
 
   private boolean isLater(Change change) {
-    long position = plan.alignment().order().of(change);
-    return found.get(change.row()).isPresent()
-        || positions.get(change.row()).map(last -> last > 0 && position > last).orElse(true);
+    Optional<Long> last = positions.get(change.row());
+    if (last.isEmpty() || found.get(change.row()).isPresent()) {
+      return true;
+    }
+    boolean follows = last.get() > 0 && plan.alignment().order().of(change) > last.get();
+    if (plan.alignment().order() != Order.LOG) {
+      return follows;
+    }
+    // After a failover or a restore, a later change can have a lower position.
+    boolean sameLog = servers.get(change.row()).orElseThrow() == change.position().server();
+    return (sameLog && follows) || change.timeMs() > times.get(change.row()).orElseThrow();
   }
 
   /** Even, and {@link #ABSENT} only for a deletion. */
@@ -125,6 +146,8 @@ final class OutputDifference {
 
   void close() {
     positions.close();
+    servers.close();
+    times.close();
     found.close();
     digests.close();
   }

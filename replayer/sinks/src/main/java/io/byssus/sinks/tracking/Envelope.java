@@ -14,8 +14,16 @@ import java.io.IOException;
  * @param timeMs the commit time in the source, or the record's timestamp if there is none
  * @param schemaDigest see {@link ControlRecords#SCHEMA_DIGEST}; empty if there is none
  * @param logPosition increases with the commits of one SQL server; 0 if there is none
+ * @param server the {@code server_id} of the server whose binlog has that position; 0 otherwise
+ * @param logged whether the time is a commit's. A delete without the old row may be a snapshot's
  */
-record Envelope(boolean snapshot, long timeMs, String schemaDigest, long logPosition) {
+record Envelope(
+    boolean snapshot,
+    long timeMs,
+    String schemaDigest,
+    long logPosition,
+    long server,
+    boolean logged) {
   private static final JsonFactory JSON = new JsonFactory();
 
   /** Reads a value that {@code TableRecordReader} has accepted, or a tombstone. */
@@ -23,9 +31,10 @@ record Envelope(boolean snapshot, long timeMs, String schemaDigest, long logPosi
     boolean snapshot = false;
     long timeMs = timestampMs;
     String schemaDigest = "";
-    long logPosition = 0;
+    var source = new Source(0, 0, 0);
+    boolean hasRow = false;
     if (value == null) {
-      return new Envelope(snapshot, timeMs, schemaDigest, logPosition);
+      return new Envelope(snapshot, timeMs, schemaDigest, 0, 0, false);
     }
     try (JsonParser parser = JSON.createParser(value)) {
       parser.nextToken();
@@ -35,9 +44,10 @@ record Envelope(boolean snapshot, long timeMs, String schemaDigest, long logPosi
         if (field.equals("op")) {
           snapshot = "r".equals(parser.getValueAsString());
         } else if (field.equals("source") && token == JsonToken.START_OBJECT) {
-          Source source = Source.read(parser);
+          source = Source.read(parser);
           timeMs = source.timeMs > 0 ? source.timeMs : timeMs;
-          logPosition = source.logPosition;
+        } else if (field.equals("before") || field.equals("after")) {
+          hasRow |= token == JsonToken.START_OBJECT;
         } else if (field.equals(ControlRecords.SCHEMA_DIGEST)) {
           schemaDigest = parser.getValueAsString("");
         }
@@ -46,15 +56,17 @@ record Envelope(boolean snapshot, long timeMs, String schemaDigest, long logPosi
     } catch (IOException e) {
       throw new IllegalArgumentException("not a valid change record: " + e.getMessage(), e);
     }
-    return new Envelope(snapshot, timeMs, schemaDigest, logPosition);
+    return new Envelope(
+        snapshot, timeMs, schemaDigest, source.logPosition, source.server, hasRow && !snapshot);
   }
 
   /** Omits the row's number in its transaction, which depends on the captured tables. */
-  private record Source(long timeMs, long logPosition) {
+  private record Source(long timeMs, long logPosition, long server) {
     static Source read(JsonParser source) throws IOException {
       long timeMs = 0;
       long file = 0;
       long position = 0;
+      long server = 0;
       while (source.nextToken() == JsonToken.FIELD_NAME) {
         String field = source.currentName();
         JsonToken token = source.nextToken();
@@ -62,6 +74,7 @@ record Envelope(boolean snapshot, long timeMs, String schemaDigest, long logPosi
           switch (field) {
             case "ts_ms" -> timeMs = source.getLongValue();
             case "pos", "lsn" -> position = source.getLongValue();
+            case "server" -> server = source.getLongValue();
             default -> {}
           }
         } else if (token == JsonToken.VALUE_STRING && field.equals("file")) {
@@ -71,7 +84,7 @@ record Envelope(boolean snapshot, long timeMs, String schemaDigest, long logPosi
         }
         source.skipChildren();
       }
-      return new Source(timeMs, (file << Integer.SIZE) + position);
+      return new Source(timeMs, (file << Integer.SIZE) + position, server);
     }
   }
 }

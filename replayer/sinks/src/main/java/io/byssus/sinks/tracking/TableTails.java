@@ -98,7 +98,7 @@ public record TableTails(Topics topics, KafkaClients kafka) {
                       end,
                       record -> {
                         Envelope envelope = Envelope.read(record.value(), 0);
-                        if (!envelope.snapshot() && envelope.timeMs() > 0) {
+                        if (envelope.logged() && envelope.timeMs() > 0) {
                           times.accept(envelope.timeMs());
                         }
                         return true;

@@ -39,6 +39,7 @@ public final class TrackerStep
   private static final String TIME_HEADER = "time";
   private static final String INPUT_HEADER = "input";
   private static final String LOG_HEADER = "log";
+  private static final String SERVER_HEADER = "server";
   private static final Duration BEHIND_WAKE = Duration.ofMillis(20);
   private static final Duration WAKE = Duration.ofSeconds(1);
 
@@ -132,7 +133,11 @@ public final class TrackerStep
       long input = 2 * change.offset() + (change.cause() == Cause.EXPIRY ? 2 : 1);
       output.headers().add(INPUT_HEADER, Longs.toByteArray(input));
       if (change.cause() == Cause.CHANGE && change.offset() == offset) {
-        output.headers().add(LOG_HEADER, Longs.toByteArray(Envelope.read(value, 0).logPosition()));
+        Envelope envelope = Envelope.read(value, 0);
+        output.headers().add(LOG_HEADER, Longs.toByteArray(envelope.logPosition()));
+        if (envelope.server() != 0) {
+          output.headers().add(SERVER_HEADER, Longs.toByteArray(envelope.server()));
+        }
       }
     }
     context.forward(output);
@@ -168,6 +173,11 @@ public final class TrackerStep
   /** The position of a record's commit in the log of a SQL database; 0 if it is unknown. */
   public static long logPosition(ConsumerRecord<?, ?> record) {
     return header(record, LOG_HEADER, 0);
+  }
+
+  /** The server whose binlog has the {@link #logPosition}; 0 for other databases. */
+  public static long logServer(ConsumerRecord<?, ?> record) {
+    return header(record, SERVER_HEADER, 0);
   }
 
   /** The time of the change in a record of the output. */

@@ -140,6 +140,9 @@ final class WebhookFormat implements TrackerFormat {
                 record.offset(),
                 TrackerStep.timeMs(record));
     return change.at(
-        new Change.Position(TrackerStep.inputPosition(record), TrackerStep.logPosition(record)));
+        new Change.Position(
+            TrackerStep.inputPosition(record),
+            TrackerStep.logPosition(record),
+            TrackerStep.logServer(record)));
   }
 }

@@ -115,7 +115,7 @@ final class ModelTable {
                     key, Change.Type.UPDATED, snapshot, body, partition.size(), row.version());
         // Each source's topic has its own offsets.
         long log = changes.indexOf(row) + 1L;
-        partition.add(change.at(new Change.Position(log + 100L * sources.indexOf(source), log)));
+        partition.add(change.at(new Change.Position(log + 100L * sources.indexOf(source), log, 0)));
       }
       bodies[row.key()] = body;
       long count = partition.stream().filter(change -> change.key().equals(key)).count();
