@@ -77,13 +77,22 @@ final class ReplacedSource implements AutoCloseable {
         .map(gap -> gap.summary() + ": " + gap.reason());
   }
 
+  /** Forgets the probe of a switch that was rolled back. */
+  void reset() {
+    close();
+    over = false;
+    stopped = false;
+  }
+
   @Override
   public void close() {
     if (probes != null) {
       probes.close();
+      probes = null;
     }
     if (producer != null) {
       producer.close(Duration.ZERO);
+      producer = null;
     }
   }
 }

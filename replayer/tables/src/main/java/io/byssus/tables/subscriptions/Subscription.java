@@ -234,6 +234,9 @@ final class Subscription {
   private Optional<Map<TopicPartition, Long>> handover(
       SubscribedTables tables, Optional<Map<TopicPartition, Long>> fixed) {
     int serving = serving();
+    if (serving == place.generation()) {
+      tables.source().ifPresent(ReplacedSource::reset);
+    }
     // An earlier generation has kept running, and so has every change of this one.
     awaitsSource =
         serving > place.generation() && tables.source().filter(old -> !old.mayLeave()).isPresent();
