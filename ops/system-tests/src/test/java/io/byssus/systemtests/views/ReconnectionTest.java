@@ -109,6 +109,16 @@ final class ReconnectionTest {
     assertEquals(OperationState.SUCCEEDED, client.operations().await(check, now -> {}).state());
     var applied = client.definitions().apply(SOURCE.formatted(address, "renewed", 1)).get(0);
     assertEquals(DefinitionChange.UNCHANGED, applied.change());
+
+    database.execute(
+        "CREATE USER narrow IDENTIFIED BY '%s'".formatted(EmbeddedMariaDb.CAPTURE_PASSWORD),
+        "GRANT RELOAD, SHOW DATABASES, REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO narrow",
+        "GRANT SELECT ON shop.invoice TO narrow");
+    client.definitions().apply(SOURCE.formatted(address, "narrow", 1));
+    await(() -> source().parts().toString().contains("can read shop.coupon: GRANT SELECT"));
+    assertTrue(source().isReconnecting());
+    database.execute("GRANT SELECT ON shop.coupon TO narrow");
+    await(() -> !source().isReconnecting());
   }
 
   private void changeAddress(EmbeddedMariaDb database, Path otherData) throws Exception {

@@ -10,12 +10,14 @@ import io.byssus.tables.TableName;
 import io.byssus.tables.TableSelection;
 import io.byssus.tables.mysql.DatabaseConnection;
 import io.debezium.config.Configuration;
+import io.debezium.relational.TableId;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -139,6 +141,25 @@ public final class BinlogDatabase implements Database {
     } catch (SQLException e) {
       throw new ConnectException(unreachable(e), e);
     }
+  }
+
+  /** The server hides such a table, and does not reveal whether it exists. */
+  @Override
+  public Optional<String> denial(DatabaseCheck check, Set<TableName> captured) {
+    Set<TableName> hidden = new HashSet<>(captured);
+    check.tables().values().forEach(hidden::remove);
+    hidden.removeAll(check.leftOut().keySet());
+    for (TableName table : hidden) {
+      try (Connection connection = connect();
+          Statement statement = connection.createStatement()) {
+        Catalog.read(statement, new TableId(table.database(), null, table.table()));
+      } catch (SQLException e) {
+        String next = "GRANT SELECT on it, or add it to 'exclude' if it no longer exists";
+        return Optional.of(
+            table + ": " + (NOT_ALLOWED.contains(e.getErrorCode()) ? next : unreachable(e)));
+      }
+    }
+    return Optional.empty();
   }
 
   @Override

@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** The database of a change source. An instance holds no connection. */
 public interface Database {
@@ -47,9 +48,9 @@ public interface Database {
     return obstacle(offset);
   }
 
-  /** Whether a table is left out for this reason only because the user lacks a privilege. */
-  default boolean isDenial(String obstacle) {
-    return false;
+  /** Returns one of the captured tables that the user may not read, with the next step. */
+  default Optional<String> denial(DatabaseCheck check, Set<TableName> captured) {
+    return Optional.empty();
   }
 
   /** Creates a stream that is not started yet. */

@@ -134,9 +134,15 @@ public final class PostgresDatabase implements Database {
   }
 
   @Override
-  public boolean isDenial(String obstacle) {
-    return obstacle.equals(Catalog.ROW_SECURITY)
-        || obstacle.startsWith(ExistingPublication.UNREADABLE);
+  public Optional<String> denial(DatabaseCheck check, Set<TableName> tables) {
+    return check.leftOut().entrySet().stream()
+        .filter(table -> tables.contains(table.getKey()))
+        .filter(
+            table ->
+                table.getValue().equals(Catalog.ROW_SECURITY)
+                    || table.getValue().startsWith(ExistingPublication.UNREADABLE))
+        .findFirst()
+        .map(table -> table.getKey() + ": " + table.getValue());
   }
 
   @Override

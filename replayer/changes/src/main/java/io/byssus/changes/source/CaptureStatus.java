@@ -27,6 +27,10 @@ import org.slf4j.LoggerFactory;
 final class CaptureStatus {
   private static final Logger log = LoggerFactory.getLogger(CaptureStatus.class);
   private static final Map<String, CaptureStatus> HERE = new ConcurrentHashMap<>();
+
+  /** The gaps of the tasks that have ended, which are reported while the connector fails. */
+  private static final Map<String, List<SkippedChanges>> LAST_GAPS = new ConcurrentHashMap<>();
+
   static final String FOLLOWING = "following changes";
 
   static final String SUSPECT = "suspect: may be out of date until a new snapshot completes";
@@ -75,7 +79,28 @@ final class CaptureStatus {
 
   /** The task has ended. */
   void end(String topics) {
+    if (!skipped.isEmpty()) {
+      LAST_GAPS.put(topics, skipped);
+    }
+    LAST_GAPS.values().removeIf(gaps -> warnings(gaps).isEmpty());
     HERE.remove(topics, this);
+  }
+
+  /** The warnings about the gaps that the latest task of these topics in this process has found. */
+  static List<String> gapWarnings(String topics) {
+    return warnings(
+        of(topics)
+            .map(here -> here.skipped)
+            .filter(gaps -> !gaps.isEmpty())
+            .orElseGet(() -> LAST_GAPS.getOrDefault(topics, List.of())));
+  }
+
+  private static List<String> warnings(List<SkippedChanges> gaps) {
+    long now = Clock.systemUTC().millis();
+    return Lists.reverse(gaps).stream()
+        .filter(gap -> gap.isShown(now))
+        .map(SkippedChanges::warning)
+        .toList();
   }
 
   /** Starts over with the result of checking the database. */
@@ -105,6 +130,14 @@ final class CaptureStatus {
   /** The selected tables that exist, as far as the check and the stream have reported them. */
   Set<TableName> existing() {
     return Set.copyOf(existing);
+  }
+
+  /** The {@link #existing} tables that are not left out, by name. */
+  List<TableName> capturedTables() {
+    return existing.stream()
+        .filter(table -> !isLeftOut(table))
+        .sorted(Comparator.comparing(TableName::toString))
+        .toList();
   }
 
   /** More changes of rows were captured. */
@@ -220,9 +253,7 @@ final class CaptureStatus {
             .setRecords(records.sum())
             .setLagMs(recent ? lagMillis : 0)
             .setProgress(progress);
-    Lists.reverse(skipped).stream()
-        .filter(gap -> gap.isShown(now))
-        .forEach(gap -> capture.addWarnings(gap.warning()));
+    capture.addAllWarnings(warnings(skipped));
     capture.addAllWarnings(warnings);
     if (checked && leftOut.keySet().containsAll(existing)) {
       capture.addWarnings(NO_TABLES);

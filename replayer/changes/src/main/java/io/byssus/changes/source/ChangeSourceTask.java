@@ -18,6 +18,7 @@ import io.byssus.runtime.FaultPoint;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.StaleColumns;
 import io.byssus.tables.TableName;
 import io.debezium.DebeziumException;
 import java.time.Clock;
@@ -80,7 +81,9 @@ public final class ChangeSourceTask extends SourceTask {
   /** Whether capture starts once the database is reachable. */
   private boolean postponed;
 
-  /** Whether the previous stream of this task has failed on the log during a waiting request. */
+  /**
+   * Whether a stream has failed on the log during a waiting request, and no change has followed.
+   */
   private boolean stuck;
 
   /** Whether the first snapshot has ended with the records given out so far. */
@@ -239,7 +242,7 @@ public final class ChangeSourceTask extends SourceTask {
     if (isFollowing()) {
       missed.captured(changes.capturedUntil().orElseGet(status::madeAtMillis));
       snapshots.poll(taken, at(position), records);
-      stuck &= snapshots.isWaiting();
+      stuck &= snapshots.isWaiting() && TopicRecords.changes(records) == 0;
       copies.poll(taken, at(position), records);
       cuts.end(taken, copies.missingTables(), records);
       responder
@@ -362,7 +365,7 @@ public final class ChangeSourceTask extends SourceTask {
       cuts.committed(records.size());
     } else if (record instanceof StreamMark mark) {
       mark.started().ifPresent(found -> load(found, records));
-      mark.omission().ifPresent(why -> missed.omitted(why, topics.tables(), at(position), records));
+      mark.omission().ifPresent(why -> readAgain(why, records));
       out.position(at(position), records);
     } else if (record instanceof ColumnNotice notice) {
       tables.columns(notice, at(position), records);
@@ -378,6 +381,14 @@ public final class ChangeSourceTask extends SourceTask {
     } else if (value.schema().field("op") != null) {
       cuts.changed();
       tables.change(record, (DebeziumStream) changes, at(position), records);
+    }
+  }
+
+  /** The tables' requests follow the one for all tables, and so wait for the end of the log too. */
+  private void readAgain(String cause, List<SourceRecord> records) {
+    missed.omitted(cause, topics.tables(), at(position), records);
+    for (TableName table : status.capturedTables()) {
+      copies.suspect(table, StaleColumns.ALL, cause, false, at(position), records);
     }
   }
 

@@ -93,15 +93,11 @@ final class ConnectionGuard {
             .formatted(server.name(), difference.get()));
   }
 
-  /** A table that is left out would be emptied, and its changes would be skipped. */
+  /** Capture would empty an unreadable table, or miss the rows that foreign keys delete from it. */
   private Optional<String> denial(DatabaseCheck check, Set<TableName> captured) {
-    return check.leftOut().entrySet().stream()
-        .filter(table -> captured.contains(table.getKey()) && server.isDenial(table.getValue()))
-        .findFirst()
-        .map(
-            table ->
-                "capture waits until the new login can read %s: %s"
-                    .formatted(table.getKey(), table.getValue()));
+    return server
+        .denial(check, captured)
+        .map(table -> "capture waits until the new login can read " + table);
   }
 
   /** Adds a record of the revision, once the stream runs with it. */

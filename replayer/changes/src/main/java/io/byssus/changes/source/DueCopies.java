@@ -220,9 +220,13 @@ final class DueCopies {
     return Optional.ofNullable(ofAll.floor(Long.MAX_VALUE));
   }
 
-  /** Records that a user's request for a whole table is written, but not yet read back. */
-  void expect(TableName table) {
-    requested.add(table);
+  /**
+   * Records a user's request for a whole table before it is read back.
+   *
+   * @return whether it must be written; false if an equal copy is about to start
+   */
+  boolean expect(TableName table) {
+    return requested.add(table) || recurring.contains(table) || !progress.stale(table).all();
   }
 
   /** As {@link #done}, for the requests for all tables up to an offset. */

@@ -116,7 +116,11 @@ public final class SourceRun implements GenerationRun {
                     .setReady(here.isComplete() && predecessor.hasPassed()));
     if (!now.running() && !now.error().isEmpty()) {
       report.clearParts();
-      report.addParts(PartStatus.newBuilder().setPart(CONNECTOR).setError(now.error()));
+      report
+          .addPartsBuilder()
+          .setPart(CONNECTOR)
+          .setError(now.error())
+          .addAllWarnings(CaptureStatus.gapWarnings(connector.get(ChangeSourceConfig.TOPICS)));
     } else if (!now.error().isEmpty()) {
       report.addParts(PartStatus.newBuilder().setPart("connector").setError(now.error()));
     }

@@ -90,8 +90,9 @@ final class SourceSnapshots {
             .sorted(Comparator.comparing(TableName::toString))
             .toList();
     for (TableName table : tables) {
-      due.expect(table);
-      out.request(table, RequestReader.ALL, position, records);
+      if (due.expect(table)) {
+        out.request(table, RequestReader.ALL, position, records);
+      }
     }
     finish(covered, position, records);
   }

@@ -2,11 +2,27 @@ package io.byssus.changes.source;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.byssus.clustermap.health.SkippedChanges;
 import io.byssus.tables.TableName;
+import java.time.Clock;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class CaptureStatusTest {
+  @Test
+  void theGapsOfAFailedTaskAreStillReported() {
+    long now = Clock.systemUTC().millis();
+    var gap = new SkippedChanges(now - 1_000, now, "the log was purged");
+    CaptureStatus status = CaptureStatus.start("failing");
+    status.skipped(List.of(gap));
+    status.end("failing");
+    assertEquals(List.of(gap.warning()), CaptureStatus.gapWarnings("failing"));
+
+    // This task fails before it has read its offsets.
+    CaptureStatus.start("failing").end("failing");
+    assertEquals(List.of(gap.warning()), CaptureStatus.gapWarnings("failing"));
+  }
+
   @Test
   void aWarningCountsTheTablesIfSomeAreNotListed() {
     CaptureStatus status = CaptureStatus.start("many-tables");
