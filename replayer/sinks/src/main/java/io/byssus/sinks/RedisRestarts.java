@@ -14,11 +14,14 @@ import redis.clients.jedis.util.SafeEncoder;
  */
 final class RedisRestarts {
   private static final Pattern RUN_ID = Pattern.compile("run_id:(\\w+)");
+  private static final Pattern PREVIOUS_ID = Pattern.compile("master_replid2:(\\w+)");
 
   private final RedisServer redis;
   private final String key;
   private final Runnable repair;
   private volatile boolean registered;
+  private String seenServer;
+  private String seenId;
 
   /**
    * Creates the check of one generation of a sink.
@@ -44,17 +47,37 @@ final class RedisRestarts {
   void check() {
     register();
     String server = redis.call(RedisRestarts::runId);
+    checkPromotion(repair);
     if (!server.equals(redis.call(open -> open.get(key)))) {
       repair.run();
       redis.call(open -> open.set(key, server));
     }
   }
 
+  /**
+   * Runs an action if the process has been promoted since the previous call. It was a replica in
+   * between, and has then replaced its data without a restart. A failed action is repeated.
+   */
+  synchronized void checkPromotion(Runnable action) {
+    // A promotion keeps the previous replication id here; Redis clears the field later.
+    String found = redis.call(open -> info(open, "replication", PREVIOUS_ID));
+    String server = redis.call(RedisRestarts::runId);
+    if (server.equals(seenServer) && !found.equals(seenId) && !found.matches("0*")) {
+      action.run();
+    }
+    seenServer = server;
+    seenId = found;
+  }
+
   /** Identifies the process of the server. */
   static String runId(JedisPooled redis) {
+    return info(redis, "server", RUN_ID);
+  }
+
+  private static String info(JedisPooled redis, String section, Pattern field) {
     try {
-      Object info = redis.sendCommand(Protocol.Command.INFO, "server");
-      Matcher id = RUN_ID.matcher(SafeEncoder.encode((byte[]) info));
+      Object info = redis.sendCommand(Protocol.Command.INFO, section);
+      Matcher id = field.matcher(SafeEncoder.encode((byte[]) info));
       return id.find() ? id.group(1) : "";
     } catch (JedisDataException e) {
       // The user may not run INFO. A missing key is still detected.

@@ -179,6 +179,9 @@ final class RedisRows implements SinkTarget {
   /** One round of {@link #serve}, which blocks. Returns what went wrong; empty if nothing. */
   String check(Set<TableName> complete) {
     try {
+      if (usesTerms) {
+        restarts.checkPromotion(() -> claim(readTerm(), false));
+      }
       Optional<Term> term = readTerm();
       if (usesTerms) {
         boolean valid = isOwn(term) && term.orElseThrow().server().equals(terms.server());

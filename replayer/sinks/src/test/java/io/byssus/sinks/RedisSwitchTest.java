@@ -11,6 +11,7 @@ import io.byssus.tables.ControlRecords;
 import io.byssus.tables.KeyExpression;
 import io.byssus.testkit.Program;
 import io.byssus.testkit.RandomRuns;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,11 +21,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import redis.clients.jedis.Jedis;
 import redis.clients.jedis.JedisPooled;
 import redis.clients.jedis.Protocol;
 
@@ -172,6 +175,32 @@ class RedisSwitchTest {
     generations.get(1).serve();
     assertNotEquals(token, direct.hget(term, "token"));
     generations.get(1).assertVisible();
+  }
+
+  @Test
+  void rowsAreWrittenAgainAfterAFailoverAndAFailback() throws Exception {
+    Generation generation = new Generation(1, new Topic(1).put(1, "a"), "a");
+    try (RedisProcess other = RedisProcess.start(Program.REDIS.require(), anyPort -> List.of());
+        Jedis primary = new Jedis("127.0.0.1", server.port());
+        Jedis replica = new Jedis("127.0.0.1", other.port())) {
+      generation.serve();
+      generation.carry(0);
+      generation.serve();
+      follow(replica, primary, server.port());
+      replica.del(replica.keys("row:*").toArray(String[]::new));
+      follow(primary, replica, other.port());
+      generation.serve();
+      generation.assertVisible();
+    }
+  }
+
+  /** Copies a server's data, and promotes the copy. */
+  private static void follow(Jedis replica, Jedis primary, int port) {
+    primary.configSet("repl-diskless-sync-delay", "0");
+    replica.replicaof("127.0.0.1", port);
+    Awaitility.waitAtMost(Duration.ofMinutes(1))
+        .until(() -> replica.info("replication").contains("master_link_status:up"));
+    replica.replicaofNoOne();
   }
 
   @Test
