@@ -109,6 +109,9 @@ final class EveryChangeTest {
     if (!passed) {
       lines.addAll(result.evidence());
     }
+    if (Boolean.getBoolean("timeline")) {
+      lines.add(Report.of(result.plan().engine().setting(), List.of(result)));
+    }
     System.out.println(String.join("\n  ", lines));
     return result;
   }

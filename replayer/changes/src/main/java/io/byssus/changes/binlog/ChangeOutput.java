@@ -3,6 +3,7 @@ package io.byssus.changes.binlog;
 import com.google.common.collect.Lists;
 import io.byssus.changes.database.ColumnNotice;
 import io.byssus.changes.database.CommitMark;
+import io.byssus.changes.database.SkippedRows;
 import io.byssus.changes.database.TableNotice;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.StaleColumns;
@@ -22,6 +23,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -36,6 +38,7 @@ final class ChangeOutput {
   private final MariaDbPartition partition;
   private final MariaDbOffsetContext offset;
   private final Set<TableId> suspects = new HashSet<>();
+  private final SkippedRows skipped = new SkippedRows();
   private String eventFile;
   private long eventStart;
   private int eventIndex;
@@ -112,18 +115,32 @@ final class ChangeOutput {
   private void notice(
       TableNotice.Kind kind, TableId table, List<String> keys, StaleColumns stale, String reason)
       throws InterruptedException {
+    enqueue(newNotice(kind, table, keys, reason).limitedTo(stale));
+  }
+
+  private TableNotice newNotice(
+      TableNotice.Kind kind, TableId table, List<String> keys, String reason) {
     noticed = true;
     unmarked = true;
-    enqueue(
-        new TableNotice(
-                partition.getSourcePartition(),
-                offset.getOffset(),
-                kind,
-                new TableName(table.catalog(), table.table()),
-                keys,
-                reason,
-                eventFile == null ? position(0) : new BinlogPosition(eventFile, eventStart))
-            .limitedTo(stale));
+    return new TableNotice(
+        partition.getSourcePartition(),
+        offset.getOffset(),
+        kind,
+        new TableName(table.catalog(), table.table()),
+        keys,
+        reason,
+        eventFile == null ? position(0) : new BinlogPosition(eventFile, eventStart));
+  }
+
+  /** Reports that the rows of the current event are skipped. */
+  void skipped(TableId table, String reason) throws InterruptedException {
+    long from = eventTime.toEpochMilli();
+    OptionalLong to = skipped.skip(new TableName(table.catalog(), table.table()), from);
+    if (to.isPresent()) {
+      enqueue(
+          newNotice(TableNotice.Kind.SKIPPED, table, List.of(), reason)
+              .skipping(from, to.getAsLong()));
+    }
   }
 
   void redefined(TableId table, StaleColumns stale, String reason) throws InterruptedException {
@@ -175,7 +192,7 @@ final class ChangeOutput {
   void markCommit() throws InterruptedException {
     if (unmarked) {
       unmarked = false;
-      enqueue(new CommitMark(partition()));
+      enqueue(new CommitMark(partition(), offset()));
     }
   }
 

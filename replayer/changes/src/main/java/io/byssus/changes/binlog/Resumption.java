@@ -18,6 +18,9 @@ enum Resumption {
   PURGED(
       "it has purged binlog files that were not captured yet; raise binlog_expire_logs_seconds to"
           + " keep them longer"),
+  SEEDED(
+      "its binlog starts after changes that were not captured yet, for example because it is a"
+          + " replica that was created from a newer backup"),
   REPLACED(
       "a different server now responds at the database's address, and without GTIDs capture cannot"
           + " continue there (MySQL needs gtid_mode=ON and GTIDs without tags)");
@@ -72,6 +75,9 @@ enum Resumption {
       String gone = server.purgedGtids();
       if (!gone.isEmpty() && !Gtids.isAtOrBefore(gone, gtids)) {
         return PURGED;
+      }
+      if (!server.isMySql() && !new BinlogGtids(server.connection()).continues(gtids)) {
+        return SEEDED;
       }
       return sameServer ? BY_GTID : FAIL_OVER;
     }

@@ -166,6 +166,9 @@ final class TableTracker {
       out.notice(
           Kind.REDEFINED, id, "its rows at " + out.where() + " do not match its known columns");
     }
+    if (isCaptured(id)) {
+      out.skipped(id, "capture could not determine the columns that it had during a migration");
+    }
   }
 
   /** Whether {@link #reach} has anything to do. */

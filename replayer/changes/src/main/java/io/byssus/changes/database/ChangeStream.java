@@ -84,6 +84,11 @@ public interface ChangeStream {
     return Optional.empty();
   }
 
+  /** What the stream has found that is allowed, but may be unexpected. */
+  default List<String> warnings() {
+    return List.of();
+  }
+
   /** Whether the table and its definition are known at the position that the stream has read. */
   boolean isKnown(TableName table);
 

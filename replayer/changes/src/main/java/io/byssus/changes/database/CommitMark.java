@@ -4,10 +4,15 @@ import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.connect.source.SourceRecord;
 
-/** A record of a {@link ChangeStream} that lies between two transactions. It has no offset. */
+/** A record of a {@link ChangeStream} that lies between two transactions. */
 public final class CommitMark extends SourceRecord {
-  /** Creates a mark in the source partition of a stream. */
+  /** Creates a mark without an offset. */
   public CommitMark(Map<String, ?> partition) {
-    super(partition, new HashMap<>(), "commits", null, null);
+    this(partition, new HashMap<>());
+  }
+
+  /** Creates a mark whose offset shows that the previous transaction is complete. */
+  public CommitMark(Map<String, ?> partition, Map<String, ?> offset) {
+    super(partition, offset, "commits", null, null);
   }
 }

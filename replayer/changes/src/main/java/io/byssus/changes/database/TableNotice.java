@@ -24,7 +24,11 @@ public final class TableNotice extends SourceRecord {
     /** The definition has changed, but no captured value has; the table must only be checked. */
     ALTERED,
     /** Rows may have changed without row events, in a way that can recur at any rate. */
-    SUSPECT
+    SUSPECT,
+    /**
+     * Logged changes were {@linkplain #skipped skipped}; another notice has the table read again.
+     */
+    SKIPPED
   }
 
   private final Kind kind;

@@ -71,11 +71,11 @@ final class Changes {
     }
     Format format = format(event.relation(), table, event.transaction().lsn() >= startLsn);
     if (format == null) {
-      tracker.invalidate(table, "its name, its key or its hidden columns have changed");
+      tracker.skip(table, event, "its name, its key or its hidden columns have changed");
     } else if (event.kind() == Kind.TRUNCATE) {
       changes.add(new Change(event, table, null, null, null, null));
     } else if (!addRow(event, format, changes)) {
-      tracker.invalidate(table, "a change lacks the key of its row");
+      tracker.skip(table, event, "a change lacks the key of its row");
     }
   }
 

@@ -189,6 +189,11 @@ final class PostgresStream implements ChangeStream {
   }
 
   @Override
+  public List<String> warnings() {
+    return follower == null ? List.of() : follower.warnings();
+  }
+
+  @Override
   public boolean isKnown(TableName table) {
     return follower.exists(table);
   }

@@ -1,5 +1,6 @@
 package io.byssus.changes.postgres;
 
+import com.google.common.collect.Iterables;
 import io.byssus.changes.database.Row;
 import io.byssus.changes.database.RowChange.Op;
 import io.byssus.changes.postgres.Changes.Change;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -33,6 +35,8 @@ final class RereadRows {
   /** Above this number, all keys of the affected tables count as ahead. */
   private static final int MAX_KEYS_AHEAD = 100_000;
 
+  private static final int MAX_NAMED = 5;
+
   private record Key(long table, List<String> texts) {}
 
   /** A row as it is now, and the transaction that wrote it; 0 if the row does not exist. */
@@ -46,6 +50,7 @@ final class RereadRows {
   private final Map<Long, Long> someKeys = new HashMap<>();
   private final Map<Long, Long> allKeys = new HashMap<>();
 
+  private final Set<String> merged = new TreeSet<>();
   private String state;
   private int keysPerRead = 16;
 
@@ -71,6 +76,18 @@ final class RereadRows {
   /** The tables that have keys ahead, and up to which LSN. A new task treats all their keys so. */
   String state() {
     return state;
+  }
+
+  /** Names the tables of which consumers have missed states since this reader started. */
+  List<String> warnings() {
+    return merged.isEmpty()
+        ? List.of()
+        : List.of(
+            ("webhooks and subscribers have missed intermediate states of rows in %d of the tables"
+                 + " (%s), because the WAL omits unchanged large values and generated columns. To"
+                 + " capture every change, run ALTER TABLE ... REPLICA IDENTITY FULL, and list"
+                 + " generated columns in 'leaveOutColumns'")
+                .formatted(merged.size(), String.join(", ", Iterables.limit(merged, MAX_NAMED))));
   }
 
   /** Forgets the reads that the stream has passed. */
@@ -147,7 +164,9 @@ final class RereadRows {
       Key key = key(change);
       if (!needsRead(change) && !replaced.contains(key)) {
         completed.add(change);
-      } else if (replaced.add(key) && current.containsKey(key)) {
+      } else if (!replaced.add(key)) {
+        merged.add(change.table().name().toString());
+      } else if (current.containsKey(key)) {
         completed.add(replace(change, current.get(key).row));
       }
     }
@@ -168,6 +187,9 @@ final class RereadRows {
       Change change = last.get(read.getKey());
       // Usually the change's own transaction wrote the row, and only its changes remain.
       boolean own = read.getValue().xid == change.event().transaction().xid();
+      if (!own) {
+        merged.add(change.table().name().toString());
+      }
       if (!own && now == 0) {
         now = ReplicationSlot.mark(session);
       }
@@ -206,13 +228,14 @@ final class RereadRows {
         if (readable.isPresent()) {
           current.putAll(read(session, readable.get(), ofTable.stream().map(Change::key).toList()));
         } else {
-          tracker.invalidate(table, "its definition has changed");
+          tracker.skip(table, ofTable.get(0).event(), "its definition has changed");
         }
       } catch (SQLException e) {
         if (Session.isDisconnect(e)) {
           throw e;
         }
-        tracker.invalidate(table, "a changed row could not be read: " + e.getMessage());
+        tracker.skip(
+            table, ofTable.get(0).event(), "a changed row could not be read: " + e.getMessage());
       }
       session.execute("ROLLBACK");
     }

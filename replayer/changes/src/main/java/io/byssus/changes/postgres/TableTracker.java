@@ -8,6 +8,7 @@ import io.byssus.changes.postgres.TableContent.Fingerprint;
 import io.byssus.tables.StaleColumns;
 import io.byssus.tables.TableName;
 import io.byssus.tables.postgres.PostgresType;
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
@@ -16,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -67,6 +69,7 @@ final class TableTracker {
   private final Map<TableName, String> versions = new HashMap<>();
   private final Map<TableName, TableDefinition> byName = new HashMap<>();
   private final Map<Long, TableDefinition> byOid = new HashMap<>();
+  private final Queue<Skip> skips = new ArrayDeque<>();
   private final Map<TableName, String> reasons = new HashMap<>();
   private final Map<TableName, String> obstacles;
   private Observation pending;
@@ -169,6 +172,20 @@ final class TableTracker {
   TableDefinition captured(long oid) {
     TableDefinition table = byOid.get(oid);
     return table != null && table.isCaptured() ? table : null;
+  }
+
+  /** Skips an event, and the table's later ones. */
+  void skip(TableDefinition table, Pgoutput.Event event, String reason) {
+    invalidate(table, reason);
+    skips.add(new Skip(table.name(), event.transaction().millis(), reason));
+  }
+
+  /** The first skipped change of a table. */
+  record Skip(TableName table, long millis, String reason) {}
+
+  /** The skips that the caller has not removed yet. */
+  Queue<Skip> skips() {
+    return skips;
   }
 
   /** Skips a table's changes from now on, until a new snapshot can replace them. */

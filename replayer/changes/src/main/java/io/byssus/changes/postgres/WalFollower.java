@@ -2,7 +2,6 @@ package io.byssus.changes.postgres;
 
 import io.byssus.changes.database.AddressCheck;
 import io.byssus.changes.database.ChangeStream;
-import io.byssus.changes.database.ColumnNotice;
 import io.byssus.changes.database.CommitMark;
 import io.byssus.changes.database.CopyRequest;
 import io.byssus.changes.database.DatabaseException;
@@ -48,6 +47,7 @@ final class WalFollower implements AutoCloseable {
   private final Publication publication;
   private final UnreportedDdl unreported;
   private final Deque<Change> queue = new ArrayDeque<>();
+  private TrackerRecords reports;
   private Session session;
   private Connection replication;
   private WalReader reader;
@@ -102,6 +102,7 @@ final class WalFollower implements AutoCloseable {
     long startLsn = Long.parseLong(session.text("SELECT pg_current_wal_insert_lsn() - '0/0'"));
     changes = new Changes(tracker, catalog.selection(), startLsn);
     reread = new RereadRows(catalog, tracker, offset.ahead());
+    reports = new TrackerRecords(tracker, partition);
     replication = settings.connectForReplication();
     SenderKeepalive.limitTimeout(replication);
     // The reader checks the history after this, so a concurrent change is never adopted.
@@ -137,6 +138,7 @@ final class WalFollower implements AutoCloseable {
         bytes += add(change, records);
       }
     }
+    unmarked |= reports.addSkips(offset, records);
     if (queue.isEmpty() && buffer.isEmpty()) {
       advance(records);
     }
@@ -146,18 +148,7 @@ final class WalFollower implements AutoCloseable {
         buffer.lookAhead(offset.reach());
       }
     }
-    TableTracker.Stored versions = tracker.save();
-    if (versions != null) {
-      tracker
-          .definitions()
-          .forEach(t -> records.add(new ColumnNotice(partition, t.name(), t.numbered())));
-      // The versions apply from this offset on, so both are committed together.
-      records.add(StreamMark.heartbeat(partition, offset.toMap()));
-      records.add(tablesRecord(partition, versions.versions()));
-      records.add(
-          new SourceRecord(
-              contentsPartition(partition), versions.contents(), "tables", null, null));
-    }
+    reports.addVersions(offset, records);
   }
 
   static SourceRecord tablesRecord(Map<String, String> partition, Map<String, ?> versions) {
@@ -206,6 +197,11 @@ final class WalFollower implements AutoCloseable {
             position,
             millis));
     return change.row().columns() == null ? 0 : change.row().columns().length;
+  }
+
+  /** See {@link RereadRows#warnings}. */
+  List<String> warnings() {
+    return reread.warnings();
   }
 
   /** Reports that exactly the transactions before an LSN were returned. */

@@ -1,6 +1,7 @@
 package io.byssus.changes.source;
 
 import com.google.common.collect.Lists;
+import io.byssus.changes.database.ChangeStream;
 import io.byssus.changes.database.DatabaseCheck;
 import io.byssus.clustermap.health.SkippedChanges;
 import io.byssus.proto.definitions.v1.PartStatus;
@@ -54,6 +55,7 @@ final class CaptureStatus {
   private final Set<TableName> existing = ConcurrentHashMap.newKeySet();
   private volatile boolean checked;
   private volatile List<String> warnings = List.of();
+  private volatile List<String> streamWarnings = List.of();
   private volatile List<SkippedChanges> skipped = List.of();
   private volatile String progress = STARTING;
   private volatile boolean complete;
@@ -157,6 +159,15 @@ final class CaptureStatus {
     return madeAtMillis;
   }
 
+  /** Takes over the state of a running stream. */
+  void follow(ChangeStream stream, String database) {
+    stalled(
+        stream.isAway()
+            ? Optional.of(database + " is not responding; capture resumes when it does")
+            : stream.waitingFor());
+    streamWarnings = stream.warnings();
+  }
+
   /** Sets or clears the reason why capture makes no progress. */
   void stalled(Optional<String> reason) {
     stall = reason.orElse("");
@@ -254,7 +265,7 @@ final class CaptureStatus {
             .setLagMs(recent ? lagMillis : 0)
             .setProgress(progress);
     capture.addAllWarnings(warnings(skipped));
-    capture.addAllWarnings(warnings);
+    capture.addAllWarnings(streamWarnings).addAllWarnings(warnings);
     if (checked && leftOut.keySet().containsAll(existing)) {
       capture.addWarnings(NO_TABLES);
     }

@@ -18,7 +18,6 @@ import io.byssus.runtime.FaultPoint;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeTopics;
-import io.byssus.tables.StaleColumns;
 import io.byssus.tables.TableName;
 import io.debezium.DebeziumException;
 import java.time.Clock;
@@ -53,6 +52,7 @@ public final class ChangeSourceTask extends SourceTask {
   /** In the offset of an earlier release's task that had not yet ended its first snapshot. */
   private static final String OWED_ENDS = "byssus_owed_ends";
 
+  private final LatePositions positions = new LatePositions();
   private Map<String, String> config;
   private CaptureStatus status;
   private TableTopics topics;
@@ -74,7 +74,6 @@ public final class ChangeSourceTask extends SourceTask {
   private ConnectionGuard guard;
   private Map<String, ?> stream;
   private Map<String, ?> position;
-  private Map<String, ?> previousPosition = Map.of(SNAPSHOT, true);
   private CopyProgress progress;
   private boolean owing;
 
@@ -253,10 +252,7 @@ public final class ChangeSourceTask extends SourceTask {
     withheld.save(records);
     TopicRecords.extend(stream, missed.fields(progress.fields()), records);
     ended = isFollowing() && !progress.isLoading();
-    status.stalled(
-        changes.isAway()
-            ? Optional.of(server.name() + " is not responding; capture resumes when it does")
-            : changes.waitingFor());
+    status.follow(changes, server.name());
     status.captured(TopicRecords.changes(records));
     FaultPoint.SLOW_CONSUMER.delay(topics.source(), records.size());
     return records.isEmpty() ? null : records;
@@ -347,25 +343,23 @@ public final class ChangeSourceTask extends SourceTask {
     return ChangeSourceConfig.VERSION;
   }
 
-  /** Returns the position of the previous record, except after a snapshot. */
-  private Map<String, ?> previous(SourceRecord record) {
-    Map<String, ?> earlier = previousPosition;
-    previousPosition = record.sourceOffset();
-    return earlier.containsKey(SNAPSHOT) ? previousPosition : earlier;
-  }
-
   private void translate(SourceRecord record, List<SourceRecord> records) {
-    if (changes.isResumable(record.sourceOffset())) {
-      position = FaultPoint.LATE_POSITIONS.isPlanted() ? previous(record) : record.sourceOffset();
+    boolean resumable = changes.isResumable(record.sourceOffset());
+    if (resumable) {
+      position = positions.of(record);
     }
     if (record instanceof RowChange change) {
       cuts.changed();
       tables.change(change, at(position), records);
     } else if (record instanceof CommitMark) {
+      if (resumable) {
+        // After a failover, the offset of a change would repeat its transaction.
+        out.advance(at(position), records);
+      }
       cuts.committed(records.size());
     } else if (record instanceof StreamMark mark) {
       mark.started().ifPresent(found -> load(found, records));
-      mark.omission().ifPresent(why -> readAgain(why, records));
+      mark.omission().ifPresent(why -> tables.omitted(why, topics.tables(), at(position), records));
       out.position(at(position), records);
     } else if (record instanceof ColumnNotice notice) {
       tables.columns(notice, at(position), records);
@@ -381,14 +375,6 @@ public final class ChangeSourceTask extends SourceTask {
     } else if (value.schema().field("op") != null) {
       cuts.changed();
       tables.change(record, (DebeziumStream) changes, at(position), records);
-    }
-  }
-
-  /** The tables' requests follow the one for all tables, and so wait for the end of the log too. */
-  private void readAgain(String cause, List<SourceRecord> records) {
-    missed.omitted(cause, topics.tables(), at(position), records);
-    for (TableName table : status.capturedTables()) {
-      copies.suspect(table, StaleColumns.ALL, cause, false, at(position), records);
     }
   }
 

@@ -94,6 +94,20 @@ final class TableEvents {
         .forEach(table -> out.gone(table, position, records));
   }
 
+  /**
+   * Reports that the log may omit changes, and reads all tables again. Their requests follow the
+   * one for all tables, and so wait for the end of the log too.
+   *
+   * @param earlier the tables that have a topic
+   */
+  void omitted(
+      String cause, Set<TableName> earlier, Position position, List<SourceRecord> records) {
+    missed.omitted(cause, earlier, position, records);
+    for (TableName table : status.capturedTables()) {
+      copies.suspect(table, StaleColumns.ALL, cause, false, position, records);
+    }
+  }
+
   /** Adds the change of a row. */
   void change(RowChange change, Position position, List<SourceRecord> records) {
     copies.passed(change.position());
@@ -153,7 +167,9 @@ final class TableEvents {
   void notice(TableNotice notice, Position position, List<SourceRecord> records) {
     TableName table = notice.table();
     copies.passed(notice.position());
-    notice.skipped().ifPresent(gap -> missed.add(gap, List.of(table), position, records));
+    if (notice.kind() != TableNotice.Kind.SKIPPED || hasConsumers(table)) {
+      notice.skipped().ifPresent(gap -> missed.add(gap, List.of(table), position, records));
+    }
     switch (notice.kind()) {
       case TRUNCATED -> {
         copies.outdated(table);
@@ -173,12 +189,18 @@ final class TableEvents {
           redefined(table, StaleColumns.ALL, notice.reason(), position, records);
         }
       }
+      case SKIPPED -> {}
       case SUSPECT -> {
         if (!status.isLeftOut(table)) {
           copies.suspect(notice, position, records);
         }
       }
     }
+  }
+
+  /** A table without a topic starts with its first snapshot anyway. */
+  private boolean hasConsumers(TableName table) {
+    return !status.isLeftOut(table) && out.hasTopic(table);
   }
 
   /** Withholds or releases a table, if its columns require that. */

@@ -68,6 +68,20 @@ final class TopicRecords {
     records.add(record(topics.positions(), 0, null, new byte[0], position));
   }
 
+  /** As {@link #position}, but moves the last record to the position if it is the stream's. */
+  void advance(Position position, List<SourceRecord> records) {
+    int last = records.size() - 1;
+    if (last >= 0 && records.get(last).sourcePartition().equals(position.source())) {
+      records.set(last, copy(records.get(last), position));
+    } else {
+      position(position, records);
+    }
+  }
+
+  boolean hasTopic(TableName table) {
+    return topics.tables().contains(table);
+  }
+
   /** Adds a cut. */
   void cut(Cut cut, Position position, List<SourceRecord> records) {
     records.add(record(topics.cuts(), 0, null, cut.toJson(), position));

@@ -159,11 +159,8 @@ class PostgresPublicationTest {
       server.administer(
           "ALTER PUBLICATION operations SET (publish = 'insert, update, delete, truncate')");
       server.execute("UPDATE operations.a SET id = 2");
-      // A probe proves freshness, so it waits for the row whose deletion was not logged.
-      var probe = new SentProbe(mirrors.capture, "operations.a", false);
-      mirrors.until(() -> assertTrue(probe.isComplete()));
-      assertEquals(List.of("{\"id\":2}"), mirrors.rows("operations.a"));
-      assertEquals(1, mirrors.awaitEqual(server, "operations.a"));
+      mirrors.untilEquals(true, new SentProbe(mirrors.capture, "operations.a", false)::isComplete);
+      assertEquals(List.of("{\"id\":2}"), mirrors.rows("operations.a"), "stale but proven fresh");
       assertEquals(List.of("u{\"id\":2}", "d{\"id\":1}"), mirrors.changes("operations.a"));
       assertContains(mirrors.capture.gaps(), "the publication was altered");
 

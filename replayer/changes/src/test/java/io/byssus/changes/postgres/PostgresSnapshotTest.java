@@ -382,6 +382,10 @@ class PostgresSnapshotTest {
       statement.execute("COMMIT");
       mirrors.awaitEqual(server, "public.toasted");
       assertFalse(mirrors.changes("public.toasted").contains("u{\"id\":1}"));
+      assertTrue(mirrors.capture.gaps().toString().contains("could not be read"));
+
+      server.execute("UPDATE toasted SET n = 2", "UPDATE toasted SET n = 3");
+      mirrors.until(() -> assertTrue(mirrors.capture.parts().toString().contains("IDENTITY FULL")));
     }
   }
 

@@ -74,7 +74,7 @@ class ReplacedServerTest {
       assertEquals(
           (gtids ? List.of(3, 4, 5, 6, 7) : List.of(6, 7))
               .stream().map(id -> "{\"id\":" + id + "}").toList(),
-          // The last transaction before the fail-over may be repeated.
+          // Insert 2 may be part of the snapshot that follows the ALTER TABLE.
           table.inserts().stream().filter(key -> !key.equals("{\"id\":2}")).toList());
 
       replica.execute("ALTER TABLE shop.t DROP v", insert(8));
@@ -97,13 +97,14 @@ class ReplacedServerTest {
       capture.config().put("database.port", String.valueOf(address.port()));
       replicate(engine, primary, replica, true);
       MirroredTable table = createTable(primary, capture);
-      awaitRow(replica, 1);
+      primary.execute(insert(0));
+      awaitRow(replica, 0);
       awaitProbe(table, new SentProbe(capture, "shop.t", passive));
 
       replica.execute("STOP REPLICA", "RESET REPLICA ALL", insert(2));
       address.redirect(local(replica.port()));
       awaitProbe(table, new SentProbe(capture, "shop.t", passive));
-      assertEquals(List.of("{\"id\":2}"), table.inserts());
+      assertEquals(List.of("{\"id\":0}", "{\"id\":2}"), table.inserts());
       assertEquals(1, table.snapshots());
     }
   }
