@@ -106,14 +106,16 @@ final class CountingRun {
 
   private void count(List<Change> journal, Consumers consumers, Definitions definitions)
       throws Exception {
-    Await.until(
-        ARRIVAL,
-        POLL,
-        () -> {
-          Set<MissedPeriod> warnings = definitions.missedPeriods();
-          Consumers.LIVE.forEach(each -> tally(each, journal, consumers, warnings));
-          return tallies.values().stream().allMatch(tally -> tally.total().lost() == 0);
-        });
+    // A busy row's backlog is sent one request at a time, so only a lack of progress ends the wait.
+    long missing = Long.MAX_VALUE;
+    long before;
+    do {
+      before = missing;
+      long limit = before;
+      missing =
+          Await.value(
+              ARRIVAL, POLL, () -> missing(journal, consumers, definitions), now -> now < limit);
+    } while (missing > 0 && missing < before);
     note("loading");
     attempt(() -> site.lake().load(name));
     attempt(() -> site.lake().read(name, consumers.inbox(ICEBERG)));
@@ -124,10 +126,23 @@ final class CountingRun {
     }
   }
 
+  /** The number of changes that have not reached the live consumers. */
+  private long missing(List<Change> journal, Consumers consumers, Definitions definitions) {
+    Set<MissedPeriod> warnings = definitions.missedPeriods();
+    Consumers.LIVE.forEach(each -> tally(each, journal, consumers, warnings));
+    return tallies.values().stream().mapToLong(tally -> tally.total().lost()).sum();
+  }
+
   private void tally(
       Consumer consumer, List<Change> journal, Consumers consumers, Set<MissedPeriod> warnings) {
     tallies.put(
-        consumer, Tally.of(journal, consumers.inbox(consumer), warnings, mayRepeat(consumer)));
+        consumer,
+        Tally.of(
+            journal,
+            consumers.inbox(consumer),
+            warnings,
+            mayRepeat(consumer),
+            consumer == WEBHOOK));
   }
 
   /**

@@ -79,7 +79,7 @@ final class EveryChangeTest {
   }
 
   private static List<Result> runAll(TestCluster cluster, List<Plan> plans) throws Exception {
-    ExecutorService lanes = Executors.newFixedThreadPool(Integer.getInteger("lanes", 8));
+    ExecutorService lanes = Executors.newFixedThreadPool(Integer.getInteger("lanes", 6));
     try (ByssusClient client =
             cluster.client().readDeadline(CALL_TIMEOUT).writeDeadline(CALL_TIMEOUT).build();
         var lake = new Lake(cluster);

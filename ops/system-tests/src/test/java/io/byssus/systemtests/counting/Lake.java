@@ -57,7 +57,7 @@ final class Lake implements AutoCloseable {
 
   private String call(String path) throws IOException, InterruptedException {
     await("Spark starts").atMost(TIMEOUT).until(() -> Files.exists(ready) || !job.isAlive());
-    assertTrue(job.isAlive(), () -> job.logTail(60));
+    assertTrue(job.isAlive(), () -> "Spark ended with " + job.exitCode() + "\n" + job.logTail(60));
     HttpResponse<String> response =
         http.send(
             HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))

@@ -4,6 +4,7 @@ import io.byssus.systemtests.counting.Inbox.Arrival;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,6 +26,20 @@ record Tally(Map<Action, Counts> counts, List<String> problems) {
    */
   static Tally of(
       List<Change> journal, Inbox inbox, Set<MissedPeriod> warnings, Predicate<Change> mayRepeat) {
+    return of(journal, inbox, warnings, mayRepeat, false);
+  }
+
+  /**
+   * Compares.
+   *
+   * @param knownRowsOnly whether the consumer gets no deletion of a row that it has never received
+   */
+  static Tally of(
+      List<Change> journal,
+      Inbox inbox,
+      Set<MissedPeriod> warnings,
+      Predicate<Change> mayRepeat,
+      boolean knownRowsOnly) {
     Map<RowState, Change> committed = new HashMap<>();
     journal.forEach(change -> committed.put(change.state(), change));
     Map<String, List<Object>> found = new HashMap<>();
@@ -48,12 +63,21 @@ record Tally(Map<Action, Counts> counts, List<String> problems) {
     }
 
     Map<Action, Counts> counts = new EnumMap<>(Action.class);
+    // The rows whose insert and all later changes were excused.
+    Set<Integer> unknown = new HashSet<>();
     for (Change change : journal) {
       int times = arrivals.getOrDefault(change.state(), 0);
-      boolean warned =
-          times == 0
-              && change.action().mayMissChanges()
+      boolean inGap =
+          change.action().mayMissChanges()
               && warnings.stream().anyMatch(period -> period.covers(change));
+      boolean ofUnknown =
+          knownRowsOnly && change.kind() == Change.Kind.DELETE && unknown.contains(change.key());
+      boolean warned = times == 0 && (inGap || ofUnknown);
+      if (!warned) {
+        unknown.remove(change.key());
+      } else if (change.kind() == Change.Kind.INSERT) {
+        unknown.add(change.key());
+      }
       var one = new Counts(1, Math.min(times, 1), Math.max(times - 1, 0), warned ? 1 : 0);
       counts.merge(change.action(), one, Counts::plus);
       if (one.lost() > 0) {

@@ -85,6 +85,22 @@ final class TallyTest {
     assertEquals(Optional.empty(), MissedPeriod.in("changes may not have been sent"));
   }
 
+  @Test
+  void onlyAWebhookMayMissTheDeletionOfARowThatWasInsertedInAGap() {
+    List<Change> journal =
+        List.of(
+            change(1, 7, Kind.INSERT, LOSE_LOG),
+            change(2, 8, Kind.UPDATE, LOSE_LOG),
+            change(3, 7, Kind.DELETE, LOSE_LOG),
+            change(4, 8, Kind.DELETE, LOSE_LOG));
+    var gap =
+        Set.of(
+            MissedPeriod.in("from 1970-01-01T00:00:00Z to 1970-01-01T00:00:02.5Z").orElseThrow());
+    assertProblem(
+        "1 lost in LOSE_LOG: [row 8", Tally.of(journal, new Inbox(), gap, c -> false, true));
+    assertProblem("2 lost", Tally.of(journal, new Inbox(), gap, c -> false, false));
+  }
+
   private static void assertProblem(String start, Tally tally) {
     assertEquals(1, tally.problems().size(), tally::toString);
     assertTrue(tally.problems().get(0).startsWith(start), tally::toString);
