@@ -144,6 +144,7 @@ final class ChangeOutput {
   }
 
   void redefined(TableId table, StaleColumns stale, String reason) throws InterruptedException {
+    skipped.redefined(new TableName(table.catalog(), table.table()));
     notice(TableNotice.Kind.REDEFINED, table, List.of(), stale, reason);
   }
 

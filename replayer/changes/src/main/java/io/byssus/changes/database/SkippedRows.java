@@ -21,8 +21,18 @@ public final class SkippedRows {
     if (commitMillis < reportedUntil.getOrDefault(table, 0L)) {
       return OptionalLong.empty();
     }
-    long end = Math.max(commitMillis, Clock.systemUTC().millis()) + MARGIN_MILLIS;
+    long end = periodEnd(commitMillis);
     reportedUntil.put(table, end);
     return OptionalLong.of(end);
+  }
+
+  /** Makes the table's next skipped change start a period, which precedes its next snapshot. */
+  public void redefined(TableName table) {
+    reportedUntil.remove(table);
+  }
+
+  /** The end of a period that starts with a change which is skipped now. */
+  public static long periodEnd(long commitMillis) {
+    return Math.max(commitMillis, Clock.systemUTC().millis()) + MARGIN_MILLIS;
   }
 }

@@ -12,7 +12,6 @@ import org.apache.kafka.connect.source.SourceRecord;
 final class TrackerRecords {
   private final TableTracker tracker;
   private final Map<String, String> partition;
-  private final SkippedRows skipped = new SkippedRows();
 
   TrackerRecords(TableTracker tracker, Map<String, String> partition) {
     this.tracker = tracker;
@@ -32,9 +31,7 @@ final class TrackerRecords {
               skip.table(),
               skip.reason(),
               offset.position(offset.lsn(), 0));
-      skipped
-          .skip(skip.table(), skip.millis())
-          .ifPresent(end -> records.add(notice.skipping(skip.millis(), end)));
+      records.add(notice.skipping(skip.millis(), SkippedRows.periodEnd(skip.millis())));
     }
     return any;
   }

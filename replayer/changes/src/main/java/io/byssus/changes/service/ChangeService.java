@@ -218,6 +218,12 @@ public final class ChangeService implements BindableService {
 
   private static SnapshotRequest wanted(TakeSnapshotRequest request) {
     requireSource(request.getSource());
+    if (!request.getTable().isEmpty() && !request.getTable().contains(".")) {
+      throw ByssusException.invalid(
+          "table",
+          "must be DATABASE.TABLE, or SCHEMA.TABLE for PostgreSQL; 'byssus describe' lists the"
+              + " tables");
+    }
     try {
       return new SnapshotRequest(
           request.getTable().isEmpty()

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.collect.Streams;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
+import io.byssus.clustermap.health.SkippedChanges;
 import io.byssus.replayer.streams.Encoder;
 import io.byssus.replayer.streams.Keys;
 import io.byssus.replayer.streams.SortedStore;
@@ -33,6 +34,7 @@ import org.apache.kafka.streams.KeyValue;
  * NEVER (8), LOADED                                   the schema digest; absent until a snapshot ends
  * NEVER (8), CONTROLS, offset (8)                     a {@link PendingControl}
  * NEVER (8), ROWS, partition key, sort key            a {@link TrackedRow}
+ * NEVER (8), PENDING                                  a {@link Pending}; absent after a snapshot
  * </pre>
  *
  * Keys that begin with {@link Timers#NEVER} are never due, so all share one store.
@@ -41,6 +43,10 @@ public final class RowTracker {
   private static final byte[] LOADED = section(0).toBytes();
   private static final byte[] CONTROLS = section(1).toBytes();
   private static final byte[] ROWS = section(2).toBytes();
+
+  /** A scan of the rows includes the first key of section 3. */
+  private static final byte[] PENDING = section(4).toBytes();
+
   private static final int PAGE = 100;
 
   /** How long the time of a deletion is kept, so that the row's next change cannot precede it. */
@@ -55,6 +61,17 @@ public final class RowTracker {
 
   /** That of the last snapshot of the whole table; empty if a row may have another schema. */
   private String schemaDigest;
+
+  private Pending pending;
+
+  /** What has happened since the last snapshot with a schema digest. The name is stored. */
+  private enum Pending {
+    NOTHING,
+    /** A snapshot with another schema has begun. */
+    MIGRATION,
+    /** Capture has skipped changes, so a snapshot's unknown rows were inserted meanwhile. */
+    GAP
+  }
 
   /** A record, or the row in it, cannot be read. The state is unchanged. */
   public static final class UnreadableException extends IllegalArgumentException {
@@ -87,6 +104,8 @@ public final class RowTracker {
     byte[] loaded = store.get(LOADED);
     this.firstLoad = derived && loaded == null;
     this.schemaDigest = loaded == null ? "" : new String(loaded, UTF_8);
+    byte[] stored = store.get(PENDING);
+    this.pending = stored == null ? Pending.NOTHING : Pending.valueOf(new String(stored, UTF_8));
     this.hasControls = firstControl().isPresent();
   }
 
@@ -105,6 +124,11 @@ public final class RowTracker {
       if (record instanceof TableRecord.EndOfSnapshot end && end.partitionKeys().isEmpty()) {
         firstLoad = false;
         saveSchemaDigest(envelope.schemaDigest());
+        save(Pending.NOTHING);
+      } else if (record instanceof TableRecord.Watermark mark
+          && SkippedChanges.isWarning(mark.text())
+          && (!schemaDigest.isEmpty() || pending == Pending.MIGRATION)) {
+        save(Pending.GAP);
       }
       save(new PendingControl(key, value, offset, timestampMs, Keys.FIRST));
       return;
@@ -124,6 +148,7 @@ public final class RowTracker {
         && !schemaDigest.isEmpty()
         && !schemaDigest.equals(envelope.schemaDigest())) {
       saveSchemaDigest("");
+      save(pending == Pending.GAP ? pending : Pending.MIGRATION);
     }
     Cause cause = cause(envelope, old, nowMs - timestampMs);
     if (after.isEmpty()) {
@@ -160,7 +185,15 @@ public final class RowTracker {
     }
     // An unknown row need not be new if compaction may have removed its earlier records.
     boolean comparable = old.exists() || ageMs < MissedDeletions.COMPACTION_LAG.toMillis();
-    return comparable && !schemaDigest.isEmpty() ? Cause.CHANGE : Cause.SNAPSHOT;
+    boolean inserted = pending == Pending.GAP && !old.exists();
+    return comparable && (inserted || !schemaDigest.isEmpty()) ? Cause.CHANGE : Cause.SNAPSHOT;
+  }
+
+  private void save(Pending next) {
+    if (next != pending) {
+      pending = next;
+      store.put(PENDING, next == Pending.NOTHING ? null : next.name().getBytes(UTF_8));
+    }
   }
 
   private void saveSchemaDigest(String digest) {

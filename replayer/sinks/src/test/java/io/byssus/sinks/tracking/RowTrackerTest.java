@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertThrowsExactly;
 
 import com.google.protobuf.ByteString;
+import io.byssus.clustermap.health.SkippedChanges;
 import io.byssus.replayer.streams.SortedStore;
 import io.byssus.sinks.tracking.TrackedChange.Cause;
 import io.byssus.sinks.tracking.TrackerModel.Rule;
@@ -90,6 +91,38 @@ class RowTrackerTest {
     tracker.apply(key, row.formatted(2).getBytes(UTF_8), 2, 0, nowMs);
     tracker.apply("{\"id\":2}".getBytes(UTF_8), row.formatted(1).getBytes(UTF_8), 3, nowMs, nowMs);
     assertEquals(List.of(Cause.SNAPSHOT, Cause.CHANGE, Cause.CHANGE), causes);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anUnknownRowWithAnotherSchemaIsNewOnlyAfterAGap(boolean gap) {
+    List<Cause> causes = new ArrayList<>();
+    var store = new MemoryStore();
+    byte[] endKey = ControlRecords.endOfSnapshotKey(List.of());
+    String text = gap ? new SkippedChanges(0, 1, "").summary() : "of a user";
+    String row = "{\"op\":\"r\",\"after\":{\"n\":\"%s\"},\"schema_digest\":\"%1$s\"}";
+    List<List<byte[]>> records =
+        List.of(
+            List.of("{\"id\":1}".getBytes(UTF_8), row.formatted("a").getBytes(UTF_8)),
+            List.of(endKey, ControlRecords.endOfSnapshot(0, List.of(), "a")),
+            List.of("{\"id\":1}".getBytes(UTF_8), row.formatted("b").getBytes(UTF_8)),
+            List.of(ControlRecords.watermarkKey(), ControlRecords.watermark(text)),
+            List.of("{\"id\":1}".getBytes(UTF_8), row.formatted("c").getBytes(UTF_8)),
+            List.of("{\"id\":2}".getBytes(UTF_8), row.formatted("c").getBytes(UTF_8)),
+            List.of(endKey, ControlRecords.endOfSnapshot(0, List.of(), "c")),
+            List.of("{\"id\":3}".getBytes(UTF_8), row.formatted("d").getBytes(UTF_8)));
+    for (int offset = 0; offset < records.size(); offset++) {
+      // Each record meets a restarted tracker.
+      new RowTracker(
+              SortedStore.unbuffered(store),
+              false,
+              (read, key, value) -> Optional.of(((TableRecord.Written) read).row()),
+              change -> causes.add(change.cause()))
+          .apply(records.get(offset).get(0), records.get(offset).get(1), offset, 0, 0);
+    }
+    assertEquals(5, causes.size());
+    assertEquals(gap ? 3 : -1, causes.indexOf(Cause.CHANGE));
+    assertEquals(gap ? 3 : -1, causes.lastIndexOf(Cause.CHANGE));
   }
 
   @Test
