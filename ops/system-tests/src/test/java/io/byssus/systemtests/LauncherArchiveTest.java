@@ -192,7 +192,7 @@ class LauncherArchiveTest {
 
   @Test
   void aWarningOfTheJvmIsNotPartOfTheOutput() throws Exception {
-    String options = "BYSSUS_JAVA_OPTS='-XX:NewSize=32m -XX:MaxNewSize=16m'";
+    String options = "BYSSUS_JAVA_OPTS='-Xmx64m -Xmn128m'";
     prefix.addAll(List.of("sh", "-c", options + " \"$0\" \"$@\" 2> \"$HOME/errors\""));
     assertEquals("", finish(start("never", "kv"), 0));
     assertTrue(Files.readString(temp.resolve("errors")).contains("[warning]"));
