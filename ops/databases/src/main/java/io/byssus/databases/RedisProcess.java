@@ -2,6 +2,7 @@ package io.byssus.databases;
 
 import io.byssus.ports.FreePorts;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,8 +15,10 @@ public final class RedisProcess implements AutoCloseable {
 
   private final GuardedProcess process;
   private final int port;
+  private final Path directory;
 
-  private RedisProcess(GuardedProcess process, int port) {
+  private RedisProcess(GuardedProcess process, int port, Path directory) {
+    this.directory = directory;
     this.process = process;
     this.port = port;
   }
@@ -31,13 +34,17 @@ public final class RedisProcess implements AutoCloseable {
     List<String> command =
         new ArrayList<>(
             List.of(executable, "--bind", "127.0.0.1", "--port", "" + port, "--save", ""));
+    // A replica saves a dump, which a later server in the same directory would load.
+    Path directory = Files.createTempDirectory("redis-");
+    command.addAll(List.of("--dir", directory.toString()));
     command.addAll(options.apply(port));
     Path log = Files.createTempFile("redis-", ".log");
     try {
       return new RedisProcess(
           GuardedProcess.start(
               command, "KILL", log, () -> GuardedProcess.read(log).contains(READY)),
-          port);
+          port,
+          directory);
     } finally {
       Files.delete(log);
     }
@@ -51,5 +58,17 @@ public final class RedisProcess implements AutoCloseable {
   @Override
   public void close() {
     process.close();
+    try {
+      if (Files.exists(directory)) {
+        try (var files = Files.newDirectoryStream(directory)) {
+          for (Path file : files) {
+            Files.delete(file);
+          }
+        }
+        Files.delete(directory);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }
