@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.JarURLConnection;
 import java.net.URL;
-import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -37,8 +37,11 @@ record ServerFiles(Path folder) {
       try {
         unpack(unfinished);
         Files.move(unfinished, folder, StandardCopyOption.ATOMIC_MOVE);
-      } catch (FileAlreadyExistsException | java.nio.file.DirectoryNotEmptyException e) {
-        // Another process was faster.
+      } catch (FileSystemException e) {
+        // If another process was faster, an atomic move fails without a more specific exception.
+        if (!Files.isDirectory(folder)) {
+          throw e;
+        }
       } finally {
         delete(unfinished);
       }
