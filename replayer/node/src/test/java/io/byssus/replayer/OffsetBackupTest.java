@@ -3,6 +3,8 @@ package io.byssus.replayer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.clustermap.health.SkippedChanges;
@@ -27,6 +29,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InterruptException;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -270,5 +273,22 @@ final class OffsetBackupTest {
         assertEquals(offsets, consumer.committed(offsets.keySet()));
       }
     }
+  }
+
+  @Test
+  void aProducerClosesAlthoughItCommitsAnOffsetOfADeletedTopic() {
+    var producer = kafka.producer("test", Map.of("transactional.id", "deleted"));
+    producer.initTransactions();
+    producer.beginTransaction();
+    var offsets = Map.of(new TopicPartition("deleted", 0), new OffsetAndMetadata(1));
+    try (var consumer = kafka.consumer("deleted", Map.of("group.id", "deleted"))) {
+      Thread.currentThread().interrupt();
+      assertThrows(
+          InterruptException.class,
+          () -> producer.sendOffsetsToTransaction(offsets, consumer.groupMetadata()));
+      assertTrue(Thread.interrupted());
+    }
+
+    assertTimeoutPreemptively(Duration.ofSeconds(30), () -> producer.close());
   }
 }

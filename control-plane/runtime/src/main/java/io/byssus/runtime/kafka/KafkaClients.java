@@ -179,8 +179,10 @@ public record KafkaClients(
       String clientId, Map<String, ?> settings, Serializer<byte[]> values) {
     Map<String, Object> defaults =
         Map.of("acks", "all", "request.timeout.ms", produceTimeoutMillis());
-    return new KafkaProducer<>(
-        merged(clientId, defaults, settings), new ByteArraySerializer(), values);
+    var all = merged(clientId, defaults, settings);
+    return all.containsKey("transactional.id")
+        ? new TransactionalProducer(all, values)
+        : new KafkaProducer<>(all, new ByteArraySerializer(), values);
   }
 
   /** A {@link #producer(String, Map) producer} that blocks and retries for {@code timeout} each. */
