@@ -6,11 +6,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.Serializer;
 
-/**
- * A producer whose {@link #close()} has a deadline. Kafka's producer retries a transactional
- * request forever, for example the commit of an offset in a deleted topic, and waits for it when it
- * is closed. The deadline loses nothing, because an open transaction is aborted in either case.
- */
+/** Corrects two ways in which Kafka's transactional producer can wait forever. */
 final class TransactionalProducer extends KafkaProducer<byte[], byte[]> {
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
@@ -18,6 +14,21 @@ final class TransactionalProducer extends KafkaProducer<byte[], byte[]> {
     super(settings, new ByteArraySerializer(), values);
   }
 
+  /**
+   * Kafka's sender thread checks for unsent records, and only then takes the next request. If the
+   * caller sends and commits in between, the transaction ends without those records. They then
+   * belong to no transaction, and block all later ones.
+   */
+  @Override
+  public void commitTransaction() {
+    flush();
+    super.commitTransaction();
+  }
+
+  /**
+   * Kafka retries a transactional request forever, for example the commit of an offset in a deleted
+   * topic. The deadline loses nothing, because an open transaction is aborted in either case.
+   */
   @Override
   public void close() {
     close(CLOSE_TIMEOUT);

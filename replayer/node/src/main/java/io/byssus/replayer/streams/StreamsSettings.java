@@ -28,6 +28,8 @@ public final class StreamsSettings {
 
   static final Duration COMMIT_INTERVAL = Duration.ofMillis(100);
 
+  private static final int MIN_DELIVERY_MILLIS = 60_000;
+
   private StreamsSettings() {}
 
   private static Map<String, String> table() {
@@ -70,6 +72,12 @@ public final class StreamsSettings {
     ours.put(
         StreamsConfig.producerPrefix(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG),
         context.kafka().produceTimeoutMillis());
+    // By default a flush can wait forever, long after its transaction has timed out. The thread
+    // then
+    // keeps the lock on the state, so that the application cannot even be restarted.
+    ours.put(
+        StreamsConfig.producerPrefix(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG),
+        Math.max(MIN_DELIVERY_MILLIS, context.kafka().transactionTimeoutMillis()));
     // The group's leader calls Kafka while it assigns tasks, and loses its session if that is slow.
     ours.put(
         StreamsConfig.adminClientPrefix(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG),
