@@ -51,6 +51,9 @@ public final class Formats {
   /** The first format in which a generation's connection settings change without a rebuild. */
   public static final int RECONNECTIONS = 5;
 
+  /** The first format in which new generations compute with the types of their inputs. */
+  public static final int TYPES = 5;
+
   /** The highest format that this release reads, and writes once the cluster has reached it. */
   public static final int HIGHEST = 5;
 

@@ -22,6 +22,7 @@ import dev.cel.parser.CelStandardMacro;
 import dev.cel.runtime.CelEvaluationException;
 import dev.cel.runtime.CelRuntime;
 import dev.cel.runtime.CelVariableResolver;
+import io.byssus.expressions.ColumnOverloads.Options;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
@@ -151,20 +152,34 @@ public final class CelExpression {
 
   /**
    * Returns this expression with the operations of {@link ColumnValues}, for rows that hold {@link
-   * QuotedNumber}s.
+   * QuotedNumber}s. Two strings are compared and added as text.
    *
    * @param condition whether its result is used as a condition
    */
   public CelExpression overColumns(boolean condition) {
-    return withSyntax(ColumnOverloads.rewrite(syntax, condition, false));
+    return rewritten(new Options(condition, false, part -> ValueType.TEXT));
   }
 
   /**
-   * As {@link #overColumns}, for rows whose column types are unknown. If two fields are strings
-   * that both have the form of a decimal, they are compared and added as numbers.
+   * As {@link #overColumns(boolean)}, but two strings that have no type and the form of a decimal
+   * are compared and added as numbers.
    */
+  public CelExpression overColumns(boolean condition, Map<String, ValueType> variables) {
+    return rewritten(new Options(condition, false, new TypeInference(syntax, variables, true)::of));
+  }
+
+  /** As {@link #overColumns(boolean, Map)}, for rows of which no type is known. */
   public CelExpression overUntypedColumns(boolean condition) {
-    return withSyntax(ColumnOverloads.rewrite(syntax, condition, true));
+    return rewritten(new Options(condition, false, part -> ValueType.UNKNOWN));
+  }
+
+  /** As {@link #overColumns(boolean)}, but integers are divided as in this expression. */
+  public CelExpression overColumnsOfEvents(boolean condition) {
+    return rewritten(new Options(condition, true, part -> ValueType.TEXT));
+  }
+
+  private CelExpression rewritten(Options options) {
+    return withSyntax(ColumnOverloads.rewrite(syntax, options));
   }
 
   /** The budget of one evaluation. */

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.DoublePredicate;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -38,6 +39,16 @@ final class ColumnOverloads {
           "_*_", ColumnValues.MULTIPLY,
           "_/_", new Operator(JsonNumbers::divideByType, ColumnValues::divide),
           "_%_", new Operator(JsonNumbers::remainder, ColumnValues::remainder));
+
+  /** By the overloads of {@link NumberOverloads}. */
+  private static final Map<String, Operator> DIVISIONS =
+      Map.of(
+          NumberOverloads.DIVIDE,
+          new Operator(JsonNumbers::divide, ColumnValues::divide),
+          NumberOverloads.DIVIDE_TRUNCATING,
+          new Operator(
+              JsonNumbers::divideTruncating,
+              (a, b) -> JsonNumbers.exact(JsonNumbers.divideTruncating(a, b))));
 
   private static final Map<String, DoublePredicate> ORDERINGS =
       Map.of("_<_", c -> c < 0, "_<=_", c -> c <= 0, "_>_", c -> c > 0, "_>=_", c -> c >= 0);
@@ -56,7 +67,7 @@ final class ColumnOverloads {
   private static final Set<String> TAKE_INTEGERS = Set.of("charAt", "substring", "timestamp");
 
   private static final String COLUMN = "column_";
-  private static final String UNTYPED = "untyped_";
+  private static final String INFERRED = "as_inferred";
   private static final String LITERAL = "as_literal";
   private static final String UNWRAPPED = "as_unwrapped";
   private static final String CONDITION = "as_condition";
@@ -67,12 +78,21 @@ final class ColumnOverloads {
   private final CelAbstractSyntaxTree checked;
   private final Map<Long, CelReference> references;
   private final Map<Long, CelType> types;
-  private final boolean untyped;
+  private final Options options;
   private long lastId;
 
-  private ColumnOverloads(CelAbstractSyntaxTree checked, boolean untyped) {
+  /**
+   * How an expression is rewritten.
+   *
+   * @param condition whether its result is used as a condition
+   * @param keepsDivision whether integers are divided as without columns, instead of truncated
+   * @param types of the parts. Two strings without a type count as decimals if they have that form
+   */
+  record Options(boolean condition, boolean keepsDivision, Function<CelExpr, ValueType> types) {}
+
+  private ColumnOverloads(CelAbstractSyntaxTree checked, Options options) {
     this.checked = checked;
-    this.untyped = untyped;
+    this.options = options;
     references = new HashMap<>(checked.getReferenceMap());
     types = new HashMap<>(checked.getTypeMap());
     lastId =
@@ -92,18 +112,11 @@ final class ColumnOverloads {
             bind(cel, COLUMN + function, (a, b) -> apply(function, operator, a, b)));
     ORDERINGS.forEach(
         (function, test) -> bind(cel, COLUMN + function, (a, b) -> test.test(compare(a, b))));
+    DIVISIONS.forEach((overload, operator) -> bind(cel, COLUMN + overload, operator::apply));
     Class<Object> any = Object.class;
-    Class<String> text = String.class;
+
     Class<QuotedNumber> quoted = QuotedNumber.class;
-    ORDERINGS.forEach(
-        (function, test) ->
-            cel.addFunctionBindings(
-                CelFunctionBinding.from(
-                    UNTYPED + function, text, text, (a, b) -> test.test(compareUntyped(a, b)))));
     return cel.addFunctionBindings(
-        CelFunctionBinding.from(UNTYPED + "_+_", text, text, ColumnOverloads::addUntyped),
-        CelFunctionBinding.from(UNTYPED + "_==_", any, any, ColumnOverloads::equalUntyped),
-        CelFunctionBinding.from(UNTYPED + "_!=_", any, any, (a, b) -> !equalUntyped(a, b)),
         CelFunctionBinding.from(COLUMN + "any_equals", any, any, ColumnValues::equal),
         CelFunctionBinding.from(
             COLUMN + "any_not_equals", any, any, (a, b) -> !ColumnValues.equal(a, b)),
@@ -115,6 +128,7 @@ final class ColumnOverloads {
         CelFunctionBinding.from(COLUMN + "-_n", Number.class, ColumnValues::negate),
         CelFunctionBinding.from(COLUMN + "-_s", String.class, ColumnValues::negate),
         CelFunctionBinding.from(COLUMN + "int_bool", Boolean.class, flag -> flag ? 1L : 0L),
+        CelFunctionBinding.from(INFERRED, any, ColumnOverloads::infer),
         CelFunctionBinding.from(LITERAL, Double.class, FloatOperand::ofLiteral),
         CelFunctionBinding.from(UNWRAPPED, any, FloatOperand::unwrap),
         CelFunctionBinding.from(CONDITION, any, ColumnValues::asCondition),
@@ -155,17 +169,8 @@ final class ColumnOverloads {
     return QuotedNumber.isInferred(value) ? value.toString() : ColumnValues.unquote(value);
   }
 
-  private static double compareUntyped(String a, String b) {
-    return ColumnValues.areNumberTexts(a, b) ? ColumnValues.compare(a, b) : a.compareTo(b);
-  }
-
-  private static Object addUntyped(String a, String b) {
-    return ColumnValues.areNumberTexts(a, b) ? ColumnValues.ADD.apply(a, b) : a + b;
-  }
-
-  private static boolean equalUntyped(Object a, Object b) {
-    return ColumnValues.equal(a, b)
-        || (ColumnValues.areNumberTexts(a, b) && ColumnValues.compare(a, b) == 0);
+  private static Object infer(Object value) {
+    return value instanceof String text ? QuotedNumber.infer(text) : value;
   }
 
   private static boolean contains(Object wanted, List<?> items) {
@@ -178,18 +183,11 @@ final class ColumnOverloads {
         : QuotedNumber.asStored(value);
   }
 
-  /**
-   * Rewrites an expression.
-   *
-   * @param condition whether its result is used as a condition
-   * @param untyped see {@link CelExpression#overUntypedColumns}
-   */
-  static CelAbstractSyntaxTree rewrite(
-      CelAbstractSyntaxTree checked, boolean condition, boolean untyped) {
-    var rewriter = new ColumnOverloads(checked, untyped);
+  static CelAbstractSyntaxTree rewrite(CelAbstractSyntaxTree checked, Options options) {
+    var rewriter = new ColumnOverloads(checked, options);
     CelExpr root = rewriter.visit(checked.getExpr());
     return CelAbstractSyntaxTree.newCheckedAst(
-        condition ? rewriter.convert(root, CONDITION) : root,
+        options.condition() ? rewriter.convert(root, CONDITION) : root,
         checked.getSource(),
         rewriter.references,
         rewriter.types);
@@ -239,8 +237,7 @@ final class ColumnOverloads {
   private CelCall call(CelExpr node) {
     CelCall call = node.call();
     List<String> overloads = checked.getReferenceOrThrow(node.id()).overloadIds();
-    List<String> replaced = overloads(call, overloads);
-    references.put(node.id(), reference(untyped ? untypedOverloads(call, replaced) : replaced));
+    references.put(node.id(), reference(overloads(call, overloads)));
     var copy =
         call.toBuilder()
             .setTarget(call.target().map(target -> operand(call, overloads, -1, target)));
@@ -252,10 +249,13 @@ final class ColumnOverloads {
 
   private CelExpr operand(CelCall call, List<String> overloads, int index, CelExpr operand) {
     CelExpr visited = visit(operand);
+    if (infers(call) && options.types().apply(operand).equals(ValueType.UNKNOWN)) {
+      return wrap(visited, INFERRED);
+    }
     return conversion(call, overloads, index).map(to -> convert(visited, to)).orElse(visited);
   }
 
-  private static List<String> overloads(CelCall call, List<String> overloads) {
+  private List<String> overloads(CelCall call, List<String> overloads) {
     String function = call.function();
     if (function.equals("-_")) {
       return List.of(COLUMN + "-_n", COLUMN + "-_s");
@@ -263,7 +263,12 @@ final class ColumnOverloads {
     List<String> result = new ArrayList<>();
     boolean numeric = overloads.stream().anyMatch(id -> id.startsWith("any_"));
     if (ORDERINGS.containsKey(function) || (numeric && ARITHMETIC.containsKey(function))) {
-      String prefix = COLUMN + function;
+      String prefix =
+          COLUMN
+              + overloads.stream()
+                  .filter(id -> options.keepsDivision() && DIVISIONS.containsKey(id))
+                  .findFirst()
+                  .orElse(function);
       overloads.stream()
           .filter(id -> !id.startsWith("any_") && !id.endsWith("_uint64"))
           .forEach(result::add);
@@ -283,18 +288,15 @@ final class ColumnOverloads {
     return result;
   }
 
-  /** Replaces the overload for two strings, unless an operand is a literal or a computed text. */
-  private List<String> untypedOverloads(CelCall call, List<String> overloads) {
+  /** Whether a call compares or adds two fields or results, none of which is known to be text. */
+  private boolean infers(CelCall call) {
     String function = call.function();
-    if (!call.args().stream().allMatch(one -> SimpleType.DYN.equals(types.get(one.id())))) {
-      return overloads;
-    }
-    if (function.equals("_==_") || function.equals("_!=_")) {
-      return List.of(UNTYPED + function);
-    }
-    return function.equals("_+_") || ORDERINGS.containsKey(function)
-        ? overloads.stream().map(id -> id.endsWith("_string") ? UNTYPED + function : id).toList()
-        : overloads;
+    return (ORDERINGS.containsKey(function) || Set.of("_+_", "_==_", "_!=_").contains(function))
+        && call.args().stream()
+            .allMatch(
+                one ->
+                    SimpleType.DYN.equals(types.get(one.id()))
+                        && !options.types().apply(one).kind().isString());
   }
 
   /** The conversion that an argument needs. The target of a call has the index -1. */

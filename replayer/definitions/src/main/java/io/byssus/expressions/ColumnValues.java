@@ -1,5 +1,7 @@
 package io.byssus.expressions;
 
+import static io.byssus.expressions.JsonNumbers.isFinite;
+
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.List;
@@ -23,28 +25,39 @@ final class ColumnValues {
   /**
    * An arithmetic operator. The result is a double if an operand is, else a decimal if an operand
    * is, else an integer. Beside a decimal, a double that derives only from literals and integers
-   * counts as a decimal.
+   * counts as a decimal. A decimal result is a string if a decimal operand is one.
    */
   record Operator(BinaryOperator<Number> plain, BinaryOperator<BigDecimal> decimal) {
     Number apply(Object left, Object right) {
       Number a = number(left);
       Number b = number(right);
       if (QuotedNumber.isSpecial(left) || QuotedNumber.isSpecial(right)) {
-        return QuotedNumber.computed(plain.apply(a, b).doubleValue());
+        return QuotedNumber.computed(plain.apply(approximate(a), approximate(b)).doubleValue());
       }
       Optional<BigDecimal> x = exact(left, a);
       Optional<BigDecimal> y = exact(right, b);
       if (x.isEmpty() || y.isEmpty()) {
-        return plain.apply(a, b);
+        return plain.apply(approximate(a), approximate(b));
       }
       if (a instanceof BigDecimal || b instanceof BigDecimal) {
-        return QuotedNumber.computed(decimal.apply(x.get(), y.get()));
+        BigDecimal exact = decimal.apply(x.get(), y.get());
+        return isQuoted(left, a) || isQuoted(right, b)
+            ? QuotedNumber.computed(exact)
+            : JsonNumbers.bounded(exact);
       }
       Number result = plain.apply(a, b);
       return isDouble(result) && isFinite(result)
           ? FloatOperand.computed(result, decimal.apply(x.get(), y.get()))
           : result;
     }
+  }
+
+  private static boolean isQuoted(Object operand, Number value) {
+    return value instanceof BigDecimal && !(operand instanceof BigDecimal);
+  }
+
+  private static Number approximate(Number number) {
+    return number instanceof BigDecimal ? (Number) number.doubleValue() : number;
   }
 
   /** Returns an operand as a decimal; empty if it is only approximate. */
@@ -57,10 +70,6 @@ final class ColumnValues {
 
   private static boolean isDouble(Number number) {
     return number instanceof Double;
-  }
-
-  private static boolean isFinite(Number number) {
-    return !isDouble(number) || Double.isFinite(number.doubleValue());
   }
 
   private static Object parse(Object value) {
@@ -82,14 +91,6 @@ final class ColumnValues {
    */
   static Object unquote(Object value) {
     return value instanceof QuotedNumber quoted ? quoted.value() : FloatOperand.unwrap(value);
-  }
-
-  /** Whether both values are strings that have the form of a captured number. */
-  static boolean areNumberTexts(Object a, Object b) {
-    return a instanceof String
-        && b instanceof String
-        && parse(a) instanceof Number
-        && parse(b) instanceof Number;
   }
 
   /** Whether {@code +} concatenates a string and a number instead of adding them. */
@@ -180,12 +181,12 @@ final class ColumnValues {
   }
 
   /** Converts an item for {@link ExactSum}, whose decimals are strings. */
-  private static Object term(Object item, boolean decimal) {
+  static Object term(Object item, boolean decimal) {
     if (item instanceof FloatOperand floating) {
-      return decimal && floating.exact().isPresent()
-          ? floating.exact().get().toPlainString()
-          : number(item);
+      return decimal && floating.exact().isPresent() ? floating.exact().get() : number(item);
     }
-    return unquote(item) instanceof BigDecimal ? item.toString() : unquote(item);
+    return item instanceof QuotedNumber quoted && quoted.value() instanceof BigDecimal
+        ? item.toString()
+        : unquote(item);
   }
 }

@@ -113,7 +113,7 @@ final class CostModel {
     }
   }
 
-  private static boolean isAccumulator(CelExpr node) {
+  static boolean isAccumulator(CelExpr node) {
     return node.getKind() == Kind.IDENT && node.ident().name().equals("@result");
   }
 

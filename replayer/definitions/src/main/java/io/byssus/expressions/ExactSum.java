@@ -28,6 +28,7 @@ final class ExactSum {
   private BigDecimal sum = BigDecimal.ZERO;
   private boolean exact;
   private boolean floating;
+  private boolean decimal;
 
   static Object of(List<?> numbers) {
     ExactSum total = new ExactSum();
@@ -44,6 +45,7 @@ final class ExactSum {
       sum = sum.add(term);
       exact |= number instanceof String;
       floating |= number instanceof Double;
+      decimal |= number instanceof BigDecimal;
     }
   }
 
@@ -51,11 +53,14 @@ final class ExactSum {
     if (floating) {
       return sum.doubleValue();
     }
-    return exact ? (Object) sum.toPlainString() : JsonNumbers.narrow(sum.toBigIntegerExact());
+    if (exact) {
+      return sum.toPlainString();
+    }
+    return decimal ? sum : JsonNumbers.narrow(sum.toBigIntegerExact());
   }
 
   /** A short list whose sum has the same value and type. */
   List<Object> terms() {
-    return List.of(sum, floating ? (Object) 0.0 : (Object) 0L, exact ? "0" : (Object) 0L);
+    return floating ? List.of(sum, 0.0) : List.of(value());
   }
 }

@@ -17,9 +17,9 @@ import java.util.function.DoubleBinaryOperator;
 import java.util.function.LongBinaryOperator;
 
 /**
- * JSON's one kind of number, held as a {@code Long}, a {@code BigInteger} beyond that range, or a
- * {@code Double}. Comparisons are exact. Arithmetic is exact on integers, and floating-point if an
- * operand is a {@code Double}.
+ * JSON's one kind of number, held as a {@code Long}, a {@code BigInteger} beyond that range, a
+ * {@code BigDecimal} or a {@code Double}. Comparisons are exact. Arithmetic is exact on integers
+ * and if an operand is a {@code BigDecimal}, and otherwise floating-point.
  */
 public final class JsonNumbers {
   /** Integers up to this magnitude convert to doubles without rounding. */
@@ -27,6 +27,8 @@ public final class JsonNumbers {
 
   /** About 1,000 digits, the longest number that {@link JsonValues} reads. */
   private static final int MAX_BITS = 3_318;
+
+  private static final int MAX_PLAIN_SCALE = 400;
 
   private JsonNumbers() {}
 
@@ -37,6 +39,10 @@ public final class JsonNumbers {
   public static Object canonical(Object value) {
     if (value instanceof Double number && Double.isFinite(number) && number == Math.rint(number)) {
       return narrow(exact(number).toBigInteger());
+    }
+    if (value instanceof BigDecimal number) {
+      BigDecimal shortest = number.stripTrailingZeros();
+      return shortest.scale() <= 0 ? narrow(shortest.toBigInteger()) : shortest;
     }
     if (value instanceof UnsignedLong number) {
       return narrow(number.bigIntegerValue());
@@ -60,6 +66,9 @@ public final class JsonNumbers {
    * @throws NumberFormatException if the number is not finite
    */
   public static BigDecimal exact(Number number) {
+    if (number instanceof BigDecimal decimal) {
+      return decimal;
+    }
     return number instanceof Long whole
         ? BigDecimal.valueOf(whole)
         : new BigDecimal(number.toString());
@@ -83,14 +92,39 @@ public final class JsonNumbers {
     if (a != b) {
       return a - b;
     }
-    if (Math.abs(a) < MAX_EXACT_DOUBLE || isInfinite(left) || isInfinite(right)) {
+    boolean rounded =
+        Math.abs(a) >= MAX_EXACT_DOUBLE
+            || left instanceof BigDecimal
+            || right instanceof BigDecimal;
+    if (!rounded || !isFinite(left) || !isFinite(right)) {
       return 0;
     }
     return exact(left).compareTo(exact(right));
   }
 
-  private static boolean isInfinite(Number number) {
-    return number instanceof Double value && value.isInfinite();
+  static boolean isFinite(Number number) {
+    return !(number instanceof Double value) || Double.isFinite(value);
+  }
+
+  /** Limits the digits of a computed decimal. */
+  static BigDecimal bounded(BigDecimal number) {
+    if (Math.max(number.precision(), Math.abs(number.scale())) > QuotedNumber.MAX_DIGITS) {
+      throw new IllegalArgumentException(
+          "a decimal has more than " + QuotedNumber.MAX_DIGITS + " digits");
+    }
+    return number;
+  }
+
+  /** The text of a decimal in JSON. As with a double, a fraction has no trailing zeros but one. */
+  static String text(BigDecimal number) {
+    if (number.scale() == 0) {
+      return number.toString();
+    }
+    BigDecimal shortest = number.stripTrailingZeros();
+    if (Math.abs(shortest.scale()) > MAX_PLAIN_SCALE) {
+      return shortest.toString();
+    }
+    return shortest.setScale(Math.max(1, shortest.scale())).toPlainString();
   }
 
   /** CEL's equality, with numbers compared by value at any depth. */
@@ -135,25 +169,28 @@ public final class JsonNumbers {
   }
 
   static Number add(Number a, Number b) {
-    return apply(a, b, Math::addExact, BigInteger::add, Double::sum);
+    return apply(a, b, Math::addExact, BigInteger::add, BigDecimal::add, Double::sum);
   }
 
   static Number subtract(Number a, Number b) {
-    return apply(a, b, Math::subtractExact, BigInteger::subtract, (x, y) -> x - y);
+    return apply(
+        a, b, Math::subtractExact, BigInteger::subtract, BigDecimal::subtract, (x, y) -> x - y);
   }
 
   static Number multiply(Number a, Number b) {
-    return apply(a, b, Math::multiplyExact, BigInteger::multiply, (x, y) -> x * y);
+    return apply(
+        a, b, Math::multiplyExact, BigInteger::multiply, BigDecimal::multiply, (x, y) -> x * y);
   }
 
   static Number remainder(Number a, Number b) {
     requireDivisor(b);
-    return apply(a, b, (x, y) -> x % y, BigInteger::remainder, (x, y) -> x % y);
+    return apply(
+        a, b, (x, y) -> x % y, BigInteger::remainder, BigDecimal::remainder, (x, y) -> x % y);
   }
 
   /** True division: 7 / 2 is 3.5, and 6 / 2 is 3. */
   static Number divide(Number a, Number b) {
-    if (a instanceof Double || b instanceof Double || remainder(a, b).doubleValue() == 0) {
+    if (!isInteger(a) || !isInteger(b) || remainder(a, b).doubleValue() == 0) {
       return divideByType(a, b);
     }
     return exact(a).divide(exact(b), MathContext.DECIMAL128).doubleValue();
@@ -161,17 +198,35 @@ public final class JsonNumbers {
 
   /** CEL's division: the quotient of two integers is truncated. */
   static Number divideByType(Number a, Number b) {
-    if (!(a instanceof Double && b instanceof Double)) {
+    if (isInteger(a) || isInteger(b)) {
       requireDivisor(b);
     }
-    return apply(
-        a, b, (x, y) -> y == -1 ? Math.negateExact(x) : x / y, BigInteger::divide, (x, y) -> x / y);
+    if (areDecimals(a, b) && exact(b).signum() != 0) {
+      BigDecimal quotient = exact(a).divide(exact(b), MathContext.DECIMAL128);
+      return quotient.multiply(exact(b)).compareTo(exact(a)) == 0
+          ? bounded(quotient.setScale(Math.max(1, quotient.scale())))
+          : (Number) quotient.doubleValue();
+    } else if (!isInteger(a) || !isInteger(b)) {
+      return a.doubleValue() / b.doubleValue();
+    }
+    return a instanceof Long x && b instanceof Long y && y != -1
+        ? (Number) (x / y)
+        : narrow(exact(a).toBigInteger().divide(exact(b).toBigInteger()));
+  }
+
+  private static boolean isInteger(Number number) {
+    return !(number instanceof Double || number instanceof BigDecimal);
+  }
+
+  /** Beside a decimal, a double counts as its shortest decimal form, so that 0.1 is exact. */
+  private static boolean areDecimals(Number a, Number b) {
+    return (a instanceof BigDecimal || b instanceof BigDecimal) && isFinite(a) && isFinite(b);
   }
 
   /** The quotient without its fraction, whatever the operands are. */
   static Number divideTruncating(Number a, Number b) {
     requireDivisor(b);
-    return a instanceof Double || b instanceof Double
+    return !isInteger(a) || !isInteger(b)
         ? narrow(exact(a).divideToIntegralValue(exact(b)).toBigInteger())
         : divideByType(a, b);
   }
@@ -189,7 +244,11 @@ public final class JsonNumbers {
       Number b,
       LongBinaryOperator longs,
       BinaryOperator<BigInteger> integers,
+      BinaryOperator<BigDecimal> decimals,
       DoubleBinaryOperator doubles) {
+    if (areDecimals(a, b)) {
+      return bounded(decimals.apply(exact(a), exact(b)));
+    }
     if (a instanceof Double || b instanceof Double) {
       return doubles.applyAsDouble(a.doubleValue(), b.doubleValue());
     }

@@ -51,7 +51,15 @@ public final class JsonValues {
    * @throws IllegalArgumentException where it is none; the message names the place
    */
   public static Map<String, Object> readObject(byte[] json) {
-    return readObject(json, 1);
+    return readObject(json, 1, false);
+  }
+
+  /**
+   * As {@link #readObject}, but no number is rounded: one with a fraction is a {@code BigDecimal}.
+   * A number with an exponent is a double if that has all its digits.
+   */
+  public static Map<String, Object> readExact(byte[] json) {
+    return readObject(json, 1, true);
   }
 
   /**
@@ -60,7 +68,12 @@ public final class JsonValues {
    * @throws IllegalArgumentException where it is none; the message names the place
    */
   public static Map<String, Object> readWrapped(byte[] json) {
-    return readObject(json, 0);
+    return readWrapped(json, false);
+  }
+
+  /** As {@link #readWrapped(byte[])}; if {@code exact}, with the numbers of {@link #readExact}. */
+  public static Map<String, Object> readWrapped(byte[] json, boolean exact) {
+    return readObject(json, 0, exact);
   }
 
   /**
@@ -73,7 +86,7 @@ public final class JsonValues {
       if (parser.nextToken() == null) {
         throw new IllegalArgumentException("it is not JSON: it is empty");
       }
-      return value(parser, 0);
+      return value(parser, 0, false);
     } catch (IOException e) {
       throw invalid(e);
     }
@@ -90,7 +103,7 @@ public final class JsonValues {
     return new IllegalArgumentException("it is not JSON: " + reason, e);
   }
 
-  private static Map<String, Object> readObject(byte[] json, int depth) {
+  private static Map<String, Object> readObject(byte[] json, int depth, boolean exact) {
     try (JsonParser parser = JSON.createParser(json)) {
       JsonToken first = parser.nextToken();
       if (first == JsonToken.START_ARRAY) {
@@ -99,7 +112,7 @@ public final class JsonValues {
       if (first != JsonToken.START_OBJECT) {
         throw new IllegalArgumentException("it is not a JSON object");
       }
-      Map<String, Object> object = object(parser, depth);
+      Map<String, Object> object = object(parser, depth, exact);
       if (parser.nextToken() != null) {
         throw new IllegalArgumentException("there is more text after the JSON object");
       }
@@ -109,26 +122,27 @@ public final class JsonValues {
     }
   }
 
-  private static Map<String, Object> object(JsonParser parser, int depth) throws IOException {
+  private static Map<String, Object> object(JsonParser parser, int depth, boolean exact)
+      throws IOException {
     Map<String, Object> object = new LinkedHashMap<>();
     while (parser.nextToken() == JsonToken.FIELD_NAME) {
       String field = parser.currentName();
       parser.nextToken();
-      object.put(field, value(parser, depth));
+      object.put(field, value(parser, depth, exact));
     }
     return object;
   }
 
-  private static Object value(JsonParser parser, int depth) throws IOException {
+  private static Object value(JsonParser parser, int depth, boolean exact) throws IOException {
     if (depth == DEEPEST) {
       throw new IllegalArgumentException("it has more than " + DEEPEST + " levels of nesting");
     }
     return switch (parser.currentToken()) {
-      case START_OBJECT -> object(parser, depth + 1);
+      case START_OBJECT -> object(parser, depth + 1, exact);
       case START_ARRAY -> {
         List<Object> list = new ArrayList<>();
         while (parser.nextToken() != JsonToken.END_ARRAY) {
-          list.add(value(parser, depth + 1));
+          list.add(value(parser, depth + 1, exact));
         }
         yield list;
       }
@@ -136,12 +150,27 @@ public final class JsonValues {
           parser.getNumberType() == JsonParser.NumberType.BIG_INTEGER
               ? (Object) parser.getBigIntegerValue()
               : (Object) parser.getLongValue();
-      case VALUE_NUMBER_FLOAT -> parser.getDoubleValue();
+      case VALUE_NUMBER_FLOAT ->
+          exact ? fraction(parser.getText()) : (Object) parser.getDoubleValue();
       case VALUE_TRUE -> true;
       case VALUE_FALSE -> false;
       case VALUE_NULL -> NullValue.NULL_VALUE;
       default -> parser.getText();
     };
+  }
+
+  private static Number fraction(String text) {
+    if (text.indexOf('e') < 0 && text.indexOf('E') < 0) {
+      var decimal = new BigDecimal(text);
+      // Only a double has a negative zero.
+      return decimal.signum() == 0 && text.charAt(0) == '-' ? (Number) (-0.0) : decimal;
+    }
+    Double rounded = Double.valueOf(text);
+    if (rounded.isInfinite() || rounded == 0) {
+      return rounded;
+    }
+    var decimal = new BigDecimal(text);
+    return decimal.compareTo(JsonNumbers.exact(rounded)) == 0 ? rounded : decimal;
   }
 
   /**
@@ -185,11 +214,11 @@ public final class JsonValues {
       json.writeNumber(number);
     } else if (value instanceof BigInteger || value instanceof UnsignedLong) {
       json.writeNumber(value.toString());
-    } else if (value instanceof BigDecimal whole && whole.scale() == 0) {
-      json.writeNumber(whole);
+    } else if (value instanceof BigDecimal decimal) {
+      json.writeNumber(JsonNumbers.text(decimal));
     } else if (value instanceof Optional<?> optional) {
       write(json, optional.orElse(null));
-    } else if (value instanceof Double || value instanceof Float || value instanceof BigDecimal) {
+    } else if (value instanceof Double || value instanceof Float) {
       double number = ((Number) value).doubleValue();
       if (!Double.isFinite(number)) {
         throw new IllegalArgumentException("JSON cannot represent the number " + number);

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -27,6 +28,7 @@ import java.util.stream.Stream;
  */
 final class ListOperands {
   private final CelExpression source;
+  private final UnaryOperator<CelExpression> rewrite;
   private final CelAbstractSyntaxTree syntax;
   private final Map<Long, CelNavigableExpr> operands = new LinkedHashMap<>();
   private final Map<Long, CelReference> references;
@@ -60,7 +62,8 @@ final class ListOperands {
       Optional<CelExpression> argument,
       Set<String> needs) {}
 
-  ListOperands(CelExpression source, String list) {
+  ListOperands(CelExpression source, String list, UnaryOperator<CelExpression> rewrite) {
+    this.rewrite = rewrite;
     this.source = source;
     this.syntax = source.syntax();
     this.references = new HashMap<>(syntax.getReferenceMap());
@@ -183,8 +186,9 @@ final class ListOperands {
   }
 
   private CelExpression compile(CelExpr expr) {
-    return source.withSyntax(
-        CelAbstractSyntaxTree.newCheckedAst(
-            expr, syntax.getSource(), references, syntax.getTypeMap()));
+    return rewrite.apply(
+        source.withSyntax(
+            CelAbstractSyntaxTree.newCheckedAst(
+                expr, syntax.getSource(), references, syntax.getTypeMap())));
   }
 }

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Evaluates an expression over a list that is too long for memory or for one call. The caller
@@ -32,7 +33,13 @@ public final class LongListExpression {
 
   /** Prepares an expression whose variable {@code list} is the long list. */
   public LongListExpression(CelExpression expression, String list) {
-    ListOperands split = new ListOperands(expression, list);
+    this(expression, list, UnaryOperator.identity());
+  }
+
+  /** As above; {@code rewrite} is applied to each part, because it would hide the list's uses. */
+  public LongListExpression(
+      CelExpression expression, String list, UnaryOperator<CelExpression> rewrite) {
+    ListOperands split = new ListOperands(expression, list, rewrite);
     this.list = list;
     this.rest = split.rest();
     this.operands = split.operands();

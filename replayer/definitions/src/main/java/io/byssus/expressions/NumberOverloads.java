@@ -1,5 +1,6 @@
 package io.byssus.expressions;
 
+import com.google.common.primitives.UnsignedLong;
 import dev.cel.bundle.CelBuilder;
 import dev.cel.checker.CelStandardDeclarations;
 import dev.cel.checker.CelStandardDeclarations.StandardFunction;
@@ -8,15 +9,20 @@ import dev.cel.common.CelFunctionDecl;
 import dev.cel.common.CelOverloadDecl;
 import dev.cel.common.ast.CelExpr;
 import dev.cel.common.ast.CelExpr.ExprKind.Kind;
+import dev.cel.common.ast.CelMutableExpr;
+import dev.cel.common.ast.CelMutableExpr.CelMutableCall;
+import dev.cel.common.ast.CelMutableExprConverter;
 import dev.cel.common.ast.CelReference;
 import dev.cel.common.navigation.CelNavigableAst;
 import dev.cel.common.navigation.CelNavigableExpr;
+import dev.cel.common.navigation.CelNavigableMutableExpr;
 import dev.cel.common.types.CelType;
 import dev.cel.common.types.ListType;
 import dev.cel.common.types.SimpleType;
 import dev.cel.runtime.CelFunctionBinding;
 import dev.cel.runtime.CelFunctionOverload;
 import dev.cel.runtime.CelStandardFunctions;
+import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.HashMap;
 import java.util.List;
@@ -54,11 +60,26 @@ final class NumberOverloads {
   private static final Set<String> REDECLARED =
       Set.of("equals", "not_equals", "in_list", "conditional");
 
-  /** Standard overloads for an int that need a companion for integers beyond 64 bits. */
+  /** Standard overloads that need a companion for integers beyond 64 bits, or for decimals. */
   private static final Set<String> UNARY =
-      Set.of("negate_int64", "int64_to_string", "int64_to_double");
+      Set.of(
+          "negate_int64",
+          "int64_to_string",
+          "int64_to_double",
+          "negate_double",
+          "double_to_string",
+          "double_to_double",
+          "double_to_int64",
+          "double_to_uint64");
+
+  /** The overload of a division that keeps the fraction of two integers. */
+  static final String DIVIDE = "any_divide";
+
+  /** The overload of a division that drops the fraction of any operands. */
+  static final String DIVIDE_TRUNCATING = "any_divide_truncating";
 
   private static final String ANY = "any_";
+  private static final String STANDARD = "as_standard";
 
   private NumberOverloads() {}
 
@@ -99,7 +120,20 @@ final class NumberOverloads {
         CelFunctionBinding.from(
             "any_negate_int64", BigInteger.class, number -> JsonNumbers.narrow(number.negate())),
         CelFunctionBinding.from("any_int64_to_string", BigInteger.class, BigInteger::toString),
-        CelFunctionBinding.from("any_int64_to_double", BigInteger.class, BigInteger::doubleValue));
+        CelFunctionBinding.from("any_int64_to_double", BigInteger.class, BigInteger::doubleValue),
+        CelFunctionBinding.from("any_negate_double", BigDecimal.class, BigDecimal::negate),
+        CelFunctionBinding.from("any_double_to_string", BigDecimal.class, JsonNumbers::text),
+        CelFunctionBinding.from("any_double_to_double", BigDecimal.class, BigDecimal::doubleValue),
+        CelFunctionBinding.from(
+            "any_double_to_int64", BigDecimal.class, n -> JsonNumbers.narrow(n.toBigInteger())),
+        CelFunctionBinding.from(
+            "any_double_to_uint64", BigDecimal.class, n -> UnsignedLong.valueOf(n.toBigInteger())),
+        CelFunctionBinding.from(STANDARD, Object.class, NumberOverloads::standard));
+  }
+
+  /** Returns a value of a class that CEL knows. */
+  private static Object standard(Object value) {
+    return value instanceof BigDecimal decimal ? (Object) decimal.doubleValue() : value;
   }
 
   private static boolean contains(Object wanted, List<?> items) {
@@ -132,8 +166,34 @@ final class NumberOverloads {
                   .forEach(reference::addOverloadIds);
               references.put(call.id(), reference.build());
             });
+    Map<Long, CelType> types = new HashMap<>(checked.getTypeMap());
     return CelAbstractSyntaxTree.newCheckedAst(
-        checked.getExpr(), checked.getSource(), references, checked.getTypeMap());
+        convertOperands(checked.getExpr(), references, types),
+        checked.getSource(),
+        references,
+        types);
+  }
+
+  /** Converts the operand of type(), which the interpreter examines without an overload. */
+  private static CelExpr convertOperands(
+      CelExpr root, Map<Long, CelReference> references, Map<Long, CelType> types) {
+    CelMutableExpr copy = CelMutableExprConverter.fromCelExpr(root);
+    List<CelMutableExpr> nodes =
+        CelNavigableMutableExpr.fromExpr(copy)
+            .allNodes()
+            .map(CelNavigableMutableExpr::expr)
+            .toList();
+    long id = nodes.stream().mapToLong(CelMutableExpr::id).max().orElseThrow();
+    for (CelMutableExpr node : nodes) {
+      if (node.getKind() == Kind.CALL && node.call().function().equals("type")) {
+        CelMutableExpr operand = node.call().args().get(0);
+        node.call()
+            .setArg(0, CelMutableExpr.ofCall(++id, CelMutableCall.create(STANDARD, operand)));
+        references.put(id, CelReference.newBuilder().addOverloadIds(STANDARD).build());
+        types.put(id, SimpleType.DYN);
+      }
+    }
+    return CelMutableExprConverter.fromMutableExpr(copy);
   }
 
   private static List<String> replace(
@@ -155,8 +215,8 @@ final class NumberOverloads {
       return List.of("any_divide_by_type");
     }
     return allOfType(operands.subList(1, 2), SimpleType.INT, checked) && needsInteger(call)
-        ? List.of("any_divide_truncating")
-        : List.of("any_divide");
+        ? List.of(DIVIDE_TRUNCATING)
+        : List.of(DIVIDE);
   }
 
   private static boolean allOfType(

@@ -82,7 +82,7 @@ public final class QuotedNumber extends Number {
   }
 
   /** Whether a value is a quoted NaN or infinity. */
-  static boolean isSpecial(Object value) {
+  public static boolean isSpecial(Object value) {
     return value instanceof QuotedNumber number && NOT_FINITE.contains(number.text);
   }
 

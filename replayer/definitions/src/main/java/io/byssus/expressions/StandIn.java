@@ -50,15 +50,21 @@ interface StandIn {
   /** Has the same {@link ExactSum}. */
   final class SameSum implements StandIn {
     private final ExactSum sum = new ExactSum();
+    private final Map<String, Object> notFinite = new HashMap<>();
 
     @Override
     public void add(Supplier<Object> item) {
-      sum.add(item.get());
+      Object term = item.get();
+      if (QuotedNumber.isSpecial(term)) {
+        notFinite.put(term.toString(), term);
+      } else {
+        sum.add(ColumnValues.term(term, true));
+      }
     }
 
     @Override
     public List<?> list() {
-      return sum.terms();
+      return notFinite.isEmpty() ? sum.terms() : List.copyOf(notFinite.values());
     }
   }
 

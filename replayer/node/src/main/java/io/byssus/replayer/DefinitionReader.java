@@ -115,6 +115,7 @@ final class DefinitionReader {
         new RunnableGeneration.Connection(
             connection.getRevision(),
             connection.getAddressRevision(),
-            Optional.of(connection.getPreviousYaml()).filter(yaml -> !yaml.isEmpty()).map(specs)));
+            Optional.of(connection.getPreviousYaml()).filter(yaml -> !yaml.isEmpty()).map(specs)),
+        generation.hasTypes());
   }
 }

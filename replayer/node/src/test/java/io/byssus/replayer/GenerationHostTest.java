@@ -92,7 +92,8 @@ class GenerationHostTest {
                 GenerationState.SERVING,
                 false,
                 0,
-                new RunnableGeneration.Connection(1, 0, Optional.of(""))),
+                new RunnableGeneration.Connection(1, 0, Optional.of("")),
+                false),
             Optional.of(family),
             "");
     family.broken.add(1);

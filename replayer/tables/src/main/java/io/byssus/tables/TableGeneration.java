@@ -11,6 +11,7 @@ import io.byssus.definitions.yaml.Definitions;
 import io.byssus.proto.definitions.v1.Generation;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * A generation whose table is read.
@@ -18,13 +19,15 @@ import java.util.Map;
  * @param yaml the text of its definition
  * @param inputs the generations that it reads from
  * @param building whether its first load is still incomplete
+ * @param types see {@link GenerationDescription#types}
  */
 public record TableGeneration(
     DefinitionName definition,
     int number,
     String yaml,
     Map<DefinitionName, Integer> inputs,
-    boolean building) {
+    boolean building,
+    Optional<GenerationDescription.Types> types) {
   public TableGeneration {
     inputs = Map.copyOf(inputs);
   }
@@ -56,7 +59,8 @@ public record TableGeneration(
         generation.number(),
         generation.yaml(),
         inputs,
-        generation.state() == GenerationState.BUILDING);
+        generation.state() == GenerationState.BUILDING,
+        generation.types());
   }
 
   /** Converts a stored generation. */
@@ -70,7 +74,10 @@ public record TableGeneration(
         generation.getNumber(),
         generation.getYaml(),
         inputs,
-        generation.getState() == BUILDING);
+        generation.getState() == BUILDING,
+        Optional.of(generation.getTypes())
+            .filter(any -> generation.hasTypes())
+            .map(types -> new GenerationDescription.Types(types.getResults(), types.getInputs())));
   }
 
   /** Parses the definition's spec, which is a {@link DerivedTable} unless it is a change source. */

@@ -23,6 +23,9 @@ import java.util.Optional;
  * @param author the principal that applied its text; empty if that happened without credentials
  * @param failure the error that has kept one of its parts from running for 30 seconds; empty if
  *     there is none, or if it has a {@link #stopReason}
+ * @param types empty if it was created before cluster format 5, and computes without types
+ * @param firstServed when its results were first served; empty if that has not happened, or was not
+ *     recorded
  */
 public record GenerationDescription(
     int number,
@@ -35,7 +38,18 @@ public record GenerationDescription(
     List<PartDescription> parts,
     boolean frozen,
     Optional<String> author,
-    Optional<String> failure) {
+    Optional<String> failure,
+    Optional<Types> types,
+    Optional<Instant> firstServed) {
+  /**
+   * The types with which a generation computes, as JSON objects. Both are empty until a replayer
+   * has determined them, and for a definition that needs none.
+   *
+   * @param results the type of its table of results
+   * @param inputs the types of the tables that it reads, unless it stores them elsewhere
+   */
+  public record Types(String results, String inputs) {}
+
   /** Copies the collections. */
   public GenerationDescription {
     inputs = List.copyOf(inputs);
@@ -64,6 +78,35 @@ public record GenerationDescription(
         .anyMatch(
             part ->
                 part.nodeId().isEmpty() && part.part().equals(DefinitionHealth.RECONNECTING_PART));
+  }
+
+  /** A generation without types. */
+  public GenerationDescription(
+      int number,
+      GenerationState state,
+      String yaml,
+      Instant applied,
+      Optional<Instant> keptUntil,
+      List<GenerationInput> inputs,
+      Map<String, String> namespaces,
+      List<PartDescription> parts,
+      boolean frozen,
+      Optional<String> author,
+      Optional<String> failure) {
+    this(
+        number,
+        state,
+        yaml,
+        applied,
+        keptUntil,
+        inputs,
+        namespaces,
+        parts,
+        frozen,
+        author,
+        failure,
+        Optional.empty(),
+        Optional.empty());
   }
 
   /** A generation that is not failing. */

@@ -17,6 +17,7 @@ import io.byssus.controlplane.state.NamespaceDropPlanner;
 import io.byssus.controlplane.state.ReplacePlanner;
 import io.byssus.controlplane.state.ReplacedBackups;
 import io.byssus.controlplane.state.ReplacedDispatchers;
+import io.byssus.controlplane.state.TypeRules;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.definitions.v1.GenerationState;
@@ -33,6 +34,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,21 +71,28 @@ final class MaintenanceTask implements LeaderTask {
     return List.of(new Loop(LOOP, interval, interval, state -> step()));
   }
 
-  /** A generation that is reported as built does not wait for the next periodic step. */
+  /** A generation that is reported as built, or awaits its types, needs no periodic step. */
   @Override
   public void heartbeat(Heartbeat beat) {
-    Set<Integer> built =
-        beat.request().getGenerationsList().stream()
-            .filter(GenerationReport::getReady)
-            .map(GenerationReport::getGeneration)
-            .collect(Collectors.toSet());
-    if (!built.isEmpty()
+    Set<Integer> built = numbers(beat, GenerationReport::getReady);
+    Set<Integer> typed = numbers(beat, GenerationReport::hasTypes);
+    if (!(built.isEmpty() && typed.isEmpty())
         && beat.state().definitions().all().stream()
             .flatMap(definition -> definition.getGenerationsList().stream())
             .filter(generation -> generation.getState() == GenerationState.BUILDING)
-            .anyMatch(generation -> built.contains(generation.getNumber()))) {
+            .anyMatch(
+                generation ->
+                    (TypeRules.awaitsTypes(generation) && typed.contains(generation.getNumber()))
+                        || built.contains(generation.getNumber()))) {
       term.wakeUp(LOOP);
     }
+  }
+
+  private static Set<Integer> numbers(Heartbeat beat, Predicate<GenerationReport> selected) {
+    return beat.request().getGenerationsList().stream()
+        .filter(selected)
+        .map(GenerationReport::getGeneration)
+        .collect(Collectors.toSet());
   }
 
   /**

@@ -199,8 +199,8 @@ final class DefinitionDraft {
         });
   }
 
-  /** Records the cluster's id in the generations that this draft has added. */
-  void recordCreator(String clusterId) {
+  /** Changes the generations that this draft has added. */
+  void changeAdded(Consumer<Generation.Builder> change) {
     if (lastGeneration == before.lastGeneration()) {
       return;
     }
@@ -209,7 +209,7 @@ final class DefinitionDraft {
           key,
           generation -> {
             if (generation.getNumber() > before.lastGeneration()) {
-              generation.setCreatorClusterId(clusterId);
+              change.accept(generation);
             }
           });
     }

@@ -2,9 +2,11 @@ package io.byssus.controlplane.state;
 
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
+import io.byssus.model.Formats;
 import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.proto.definitions.v1.GenerationInput;
 import io.byssus.proto.definitions.v1.GenerationState;
+import io.byssus.proto.definitions.v1.GenerationTypes;
 import io.byssus.proto.internal.v1.DefinitionText;
 import io.byssus.proto.internal.v1.ForgetGenerationCommand;
 import io.byssus.proto.internal.v1.RemoveDefinitionCommand;
@@ -349,7 +351,10 @@ final class DefinitionRules {
 
   static Changes changes(ControlPlaneState state, DefinitionDraft draft) {
     if (state.format() >= FORMAT_OF_CREATORS) {
-      draft.recordCreator(state.image().clusterId());
+      draft.changeAdded(added -> added.setCreatorClusterId(state.image().clusterId()));
+    }
+    if (state.format() >= Formats.TYPES) {
+      draft.changeAdded(added -> added.setTypes(GenerationTypes.getDefaultInstance()));
     }
     List<StoredDefinition> changed = draft.changes();
     return new Changes(ServedNames.changes(state, changed), changed, List.of());

@@ -3,11 +3,14 @@ package io.byssus.cli.definitions;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.RawValue;
 import io.byssus.client.definitions.AppliedDefinition;
 import io.byssus.client.definitions.DefinitionDescription;
 import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.client.definitions.GenerationInput;
 import io.byssus.client.definitions.PartDescription;
+import io.byssus.expressions.JsonValues;
+import io.byssus.tables.types.StoredTypes;
 import java.util.TreeMap;
 
 /** Definitions as programs read them. */
@@ -62,6 +65,9 @@ final class DefinitionJson {
     generation.inputs().forEach(input -> inputs.add(input(input)));
     ObjectNode namespaces = object.putObject("namespaces");
     new TreeMap<>(generation.namespaces()).forEach(namespaces::put);
+    StoredTypes.of(generation.types())
+        .map(types -> JsonValues.Written.of(types.results().row().toJson()).json())
+        .ifPresent(columns -> object.putRawValue("columns", new RawValue(columns)));
     ArrayNode parts = object.putArray("parts");
     generation.parts().forEach(part -> parts.add(part(part)));
     object.put("yaml", generation.yaml());

@@ -12,6 +12,8 @@ import io.byssus.client.definitions.DefinitionDescription;
 import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.client.definitions.GenerationState;
 import io.byssus.client.definitions.PartDescription;
+import io.byssus.expressions.ValueType;
+import io.byssus.tables.types.StoredTypes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -77,6 +79,7 @@ public final class DescribeCommand extends ClientCommand {
     section("", FrozenText.isFrozen(found) ? List.of(FrozenText.NOTICE) : List.of());
     section("", parts(found));
     section("", namespaces(found));
+    section("", columns(found));
     section("errors:", errors(found));
     section("authors:", authors(found));
     section("warnings:", warnings(found));
@@ -150,6 +153,18 @@ public final class DescribeCommand extends ClientCommand {
     Table table = new Table("NAMESPACE", "HELD IN");
     new TreeMap<>(namespaces).forEach(table::row);
     return namespaces.isEmpty() ? List.of() : table.lines();
+  }
+
+  private static List<String> columns(DefinitionDescription found) {
+    Map<String, ValueType> columns =
+        found
+            .current()
+            .flatMap(generation -> StoredTypes.of(generation.types()))
+            .map(types -> types.results().row().fields())
+            .orElse(Map.of());
+    Table table = new Table("COLUMN", "TYPE");
+    columns.forEach(table::row);
+    return columns.isEmpty() ? List.of() : table.lines();
   }
 
   private static List<String> errors(DefinitionDescription found) {

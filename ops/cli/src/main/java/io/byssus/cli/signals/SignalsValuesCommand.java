@@ -15,19 +15,25 @@ import io.byssus.client.ByssusClient;
 import io.byssus.client.Namespace;
 import io.byssus.client.Scan;
 import io.byssus.client.ScanCursor;
-import io.byssus.client.StoredRecord;
 import io.byssus.client.definitions.GenerationDescription;
+import io.byssus.client.definitions.GenerationInput;
 import io.byssus.client.signals.KeyValues;
 import io.byssus.definitions.yaml.Definitions;
 import io.byssus.events.TimeFormat;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.signals.spec.AggregateSpec;
+import io.byssus.signals.spec.SpecTypes;
+import io.byssus.sinks.tracking.MissedDeletions;
+import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.types.StoredTypes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -165,26 +171,48 @@ final class SignalsValuesCommand extends ClientCommand {
                         ErrorCode.NAMESPACE_NOT_FOUND,
                         "Aggregate %s is not serving yet; 'byssus describe aggregate %s' shows its progress"
                             .formatted(name, name)));
-    AggregateSpec spec = Definitions.readStored(serving.yaml(), AggregateSpec.KIND);
-    if (spec.isOverTable()) {
+    AggregateSpec spec =
+        SpecTypes.apply(
+            Definitions.readStored(serving.yaml(), AggregateSpec.KIND),
+            StoredTypes.of(serving.types()));
+    if (!spec.hasItems()) {
       throw new ByssusException(
           ErrorCode.INVALID_REQUEST,
-          ("Aggregate %s is over a table, so it has no past values. For a training set, read the"
-                  + " rows as events by setting 'time' and 'over'")
+          ("Aggregate %s is over a table, so it has no past values. For a training set, set"
+                  + " 'keepFor' to the age of the oldest label")
               .formatted(name));
     }
     Namespace items = client.namespace(serving.namespaces().get(AggregateSpec.items(name)));
     return new TrainingSet.Features(
         name,
         spec,
-        (partitionKey, fold) -> {
-          try (ScanCursor cursor =
-              items.scan(Scan.of(partitionKey).range(fold.from(), fold.to()))) {
-            for (StoredRecord item : cursor) {
-              fold.add(item.key().sortKeyUtf8(), item.value());
-            }
-          }
-        });
+        knownFrom(client, serving).toEpochMilli(),
+        partitionKey ->
+            (from, to, visitor) -> {
+              try (ScanCursor cursor = items.scan(Scan.of(partitionKey).range(from, to))) {
+                cursor.forEach(item -> visitor.accept(item.key().sortKeyUtf8(), item.value()));
+              }
+            });
+  }
+
+  /** The time after which a generation has read every commit of its change sources. */
+  private static Instant knownFrom(ByssusClient client, GenerationDescription generation) {
+    Instant known = generation.applied().minus(MissedDeletions.COMPACTION_LAG);
+    for (GenerationInput input : generation.inputs()) {
+      for (GenerationDescription from :
+          client.definitions().get(input.kind(), input.name()).generations()) {
+        if (from.number() != input.generation()) {
+          continue;
+        }
+        // The records of a first load have the time of that load, and not of their commits.
+        Instant loaded =
+            input.kind().equals(ChangeTopics.SOURCE_KIND)
+                ? from.applied()
+                : from.firstServed().orElse(from.applied());
+        known = Collections.max(List.of(known, loaded, knownFrom(client, from)));
+      }
+    }
+    return known;
   }
 
   private void train(List<TrainingSet.Features> features) throws IOException, InterruptedException {
@@ -203,6 +231,7 @@ final class SignalsValuesCommand extends ClientCommand {
       }
       set.flush();
       progress.done(set.written(), "written");
+      set.warnings().forEach(streams::report);
     } catch (BadRowException e) {
       throw new ByssusException(ErrorCode.INVALID_REQUEST, e.getMessage(), e);
     }

@@ -1,16 +1,14 @@
 package io.byssus.cli.signals;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.byssus.cli.imports.ImportInput.KeyedRow;
 import io.byssus.clustermap.Threads;
 import io.byssus.events.TimeFormat;
-import io.byssus.expressions.JsonValues;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.signals.spec.AggregateSpec;
-import io.byssus.signals.values.Fold;
+import io.byssus.signals.values.PastValues;
 import io.byssus.tables.RowKey;
+import io.byssus.tables.types.Values;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Clock;
@@ -19,12 +17,15 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.function.BiConsumer;
+import java.util.function.Function;
 
 /**
  * Appends the values of aggregates to labels, and writes them in their order. It holds one batch of
@@ -42,15 +43,22 @@ final class TrainingSet implements AutoCloseable {
   private final PrintStream out;
   private final ExecutorService scans = Threads.pool("training-set", THREADS);
   private final List<Label> batch = new ArrayList<>();
+  private final Map<String, Long> estimated = new ConcurrentHashMap<>();
   private long characters;
   private long written;
 
   /**
-   * An Aggregate over events.
+   * A generation of an Aggregate.
    *
-   * @param items adds the items of a partition key that a fold needs; thread-safe
+   * @param spec with the generation's types
+   * @param knownFromMs see {@link PastValues#read}
+   * @param items returns the items of a partition key; thread-safe
    */
-  record Features(String name, AggregateSpec spec, BiConsumer<String, Fold> items) {}
+  record Features(
+      String name,
+      AggregateSpec spec,
+      long knownFromMs,
+      Function<String, PastValues.Items> items) {}
 
   private record Label(KeyedRow row, long timeMs, StringBuilder line) {}
 
@@ -62,7 +70,7 @@ final class TrainingSet implements AutoCloseable {
     this.out = out;
     this.appended =
         features.size() == 1
-            ? JsonValues.readObject(Fold.empty(features.get(0).spec()).getBytes(UTF_8)).keySet()
+            ? features.get(0).spec().fields().keySet()
             : features.stream().map(Features::name).toList();
   }
 
@@ -114,9 +122,39 @@ final class TrainingSet implements AutoCloseable {
     return written;
   }
 
+  /** What the user must know about the labels that were written; a sentence each. */
+  List<String> warnings() {
+    List<String> warnings = new ArrayList<>();
+    for (Features one : features) {
+      long count = estimated.getOrDefault(one.name(), 0L);
+      if (count > 0) {
+        warnings.add(
+            String.format(
+                Locale.ROOT,
+                "%s: the values of %,d of %,d labels may include later changes of rows, because %s",
+                one.name(),
+                count,
+                written,
+                whyUnknown(one)));
+      }
+    }
+    return warnings;
+  }
+
+  private static String whyUnknown(Features aggregate) {
+    AggregateSpec spec = aggregate.spec();
+    if (spec.events().get(0).type().isEmpty()) {
+      return "its generation was created before cluster format 5 and keeps no earlier versions; apply a changed definition to rebuild it";
+    } else if (spec.events().stream().anyMatch(spec::lacksVersions)) {
+      return "it keeps no earlier versions of results that it counts under another user";
+    }
+    return "the rows' versions are unknown before their first snapshot, or before "
+        + Instant.ofEpochMilli(aggregate.knownFromMs());
+  }
+
   private void append(Features aggregate, List<Label> sorted) throws InterruptedException {
     List<Callable<Object>> passes = new ArrayList<>();
-    long longestMs = aggregate.spec().longestMs();
+    long longestMs = aggregate.spec().isOverTable() ? Long.MAX_VALUE : aggregate.spec().longestMs();
     int start = 0;
     for (int end = 1; end <= sorted.size(); end++) {
       Label last = sorted.get(end - 1);
@@ -139,13 +177,17 @@ final class TrainingSet implements AutoCloseable {
   }
 
   private void fold(Features aggregate, List<Label> labels) {
-    Fold fold = new Fold(aggregate.spec(), labels.stream().map(Label::timeMs).toList());
-    aggregate
-        .items()
-        .accept(RowKey.of(List.of(labels.get(0).row().first(), "")).partitionKey(), fold);
-    List<String> results = fold.finish();
+    String key = Values.key(labels.get(0).row().first(), aggregate.spec().key());
+    List<PastValues.Result> results =
+        PastValues.read(
+            aggregate.spec(),
+            labels.stream().map(Label::timeMs).toList(),
+            aggregate.knownFromMs(),
+            aggregate.items().apply(RowKey.of(List.of(key, "")).partitionKey()));
+    estimated.merge(
+        aggregate.name(), results.stream().filter(PastValues.Result::estimated).count(), Long::sum);
     for (int i = 0; i < labels.size(); i++) {
-      String values = results.get(i);
+      String values = results.get(i).json();
       StringBuilder line = labels.get(i).line().append(',');
       if (features.size() == 1) {
         line.append(values, 1, values.length() - 1);

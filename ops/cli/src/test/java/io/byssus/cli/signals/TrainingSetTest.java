@@ -14,6 +14,7 @@ import io.byssus.events.TimeFormat;
 import io.byssus.model.ByssusException;
 import io.byssus.signals.spec.AggregateSpec;
 import io.byssus.signals.spec.SignalKey;
+import io.byssus.signals.values.ItemVersion;
 import io.byssus.signals.values.SessionInputs;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -47,14 +48,17 @@ final class TrainingSetTest {
   @TempDir private Path folder;
 
   private static TrainingSet.Features features(String name) {
-    byte[] item = new SessionInputs(List.of("")).toJson().getBytes(UTF_8);
+    byte[] item =
+        ItemVersion.ofEvent(0, "", new SessionInputs(List.of(""))).toJson().getBytes(UTF_8);
     return new TrainingSet.Features(
         name,
         SPEC,
-        (key, fold) ->
-            // Also the items outside the fold's range, which must not count.
-            IntStream.range(0, key.equals("7") ? EVENTS : 0)
-                .forEach(n -> fold.add(SignalKey.at(secondMs(n), "" + n), item)));
+        0,
+        key ->
+            (from, to, visitor) ->
+                // Also the items outside the fold's range, which must not count.
+                IntStream.range(0, key.equals("7") ? EVENTS : 0)
+                    .forEach(n -> visitor.accept(SignalKey.at(secondMs(n), "" + n), item)));
   }
 
   private static long secondMs(int number) {

@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param epoch changes when a frozen definition is rebuilt. Generations with different epochs must
  *     not share topics
  * @param connection the changes of its connection settings
+ * @param typed whether it computes with the types of its inputs; false before cluster format 5
  */
 public record RunnableGeneration(
     int number,
@@ -26,7 +27,8 @@ public record RunnableGeneration(
     GenerationState state,
     boolean frozen,
     int epoch,
-    Connection connection) {
+    Connection connection,
+    boolean typed) {
   /**
    * The changes of a generation's connection settings. Each one restarts the generation's run.
    *
@@ -40,7 +42,7 @@ public record RunnableGeneration(
     inputs = Map.copyOf(inputs);
   }
 
-  /** A generation whose connection settings have never changed. */
+  /** A generation without types, whose connection settings have never changed. */
   public RunnableGeneration(
       int number,
       DefinitionName definition,
@@ -57,6 +59,7 @@ public record RunnableGeneration(
         state,
         frozen,
         epoch,
-        new Connection(0, 0, Optional.empty()));
+        new Connection(0, 0, Optional.empty()),
+        false);
   }
 }

@@ -50,9 +50,11 @@ record SignalNames(String cluster, DefinitionName definition, int generation) {
     return new ChangeTopics(application() + ".");
   }
 
-  /** The {@link #tables} that a spec needs: an Aggregate over a table has no items. */
+  /** The {@link #tables} that a spec needs: not every Aggregate has items. */
   List<TableName> tables(EventSpec spec) {
-    return spec.hasUsers() ? tables() : tables().subList(0, 1);
+    return !(spec instanceof AggregateSpec aggregate) || aggregate.hasItems()
+        ? tables()
+        : tables().subList(0, 1);
   }
 
   /** The {@link #namespaces} of {@link #tables(EventSpec)}. */

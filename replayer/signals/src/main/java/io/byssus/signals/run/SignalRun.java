@@ -58,6 +58,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
   private final RunEnvironment environment;
   private final ResultEraser eraser;
   private final SchemaPrefetch schemas;
+  private final SignalTypes types;
   private final ResultSink sink;
   private final StreamsLoop loop;
   private final Meters meters;
@@ -111,6 +112,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
     this.environment = new RunEnvironment(context, forgotten, this::time, this::isLoading);
     this.eraser = new ResultEraser(names, plan, context, forgotten);
     this.schemas = new SchemaPrefetch(plan);
+    this.types = new SignalTypes(generation, context);
     this.loop = new StreamsLoop(names.application(), this, context);
     this.meters =
         new Meters(
@@ -204,6 +206,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
     retractionWarning = RetractionDecider.warning(plan.spec(), retraction);
     var setup = new SignalSetup(names, plan, context, opened);
     setup.checkSources();
+    SignalPlan typed = plan.with(types.agree());
     inheritance = new InheritanceDecider(opened, context, CLOCK).decide(names, plan.spec(), inputs);
     var needed = new NeededOffsets(opened, context.kafka(), names);
     if (!inheritance.inherits()) {
@@ -232,7 +235,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
     settings.put(StreamsConfig.producerPrefix(ProducerConfig.LINGER_MS_CONFIG), 100);
     settings.put(StreamsConfig.producerPrefix(ProducerConfig.BATCH_SIZE_CONFIG), 128 << 10);
     return new KafkaStreams(
-        SignalTopology.of(plan, environment, counts),
+        SignalTopology.of(typed, environment, counts),
         settings,
         new BackupClients(context.kafka(), backup, schemas.gate())
             .afterEachPoll(environment::polled));
@@ -249,6 +252,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
   @Override
   public void look(KafkaStreams streams) throws ExecutionException, InterruptedException {
     copies.look(streams);
+    types.check(counts.all());
     try {
       sources.check();
       environment.update(topics);
@@ -361,11 +365,9 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
               + "; most recent error: "
               + counts.lastProblem());
     }
-    GenerationReport.Builder report =
-        GenerationReport.newBuilder()
-            .addParts(events)
-            .addAllParts(sink.parts())
-            .setReady(sink.ready());
+    GenerationReport.Builder report = GenerationReport.newBuilder();
+    types.addTo(report, events);
+    report.addParts(events).addAllParts(sink.parts()).setReady(sink.ready());
     names
         .namespaces(plan.spec())
         .forEach(

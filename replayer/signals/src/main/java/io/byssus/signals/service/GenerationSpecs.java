@@ -1,11 +1,16 @@
 package io.byssus.signals.service;
 
 import io.byssus.definitions.DefinitionKind;
+import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.yaml.Definitions;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.internal.v1.ListStoredDefinitionsRequest;
 import io.byssus.proto.internal.v1.ListStoredDefinitionsResponse;
+import io.byssus.signals.spec.EventSpec;
+import io.byssus.signals.spec.SpecTypes;
+import io.byssus.tables.TableGeneration;
+import io.byssus.tables.types.StoredTypes;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -13,7 +18,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /** Caches the spec of the generation that was last read of each definition of one kind. */
-final class GenerationSpecs<T> {
+final class GenerationSpecs<T extends EventSpec> {
   private final DefinitionKind<T> kind;
   private final Function<ListStoredDefinitionsRequest, ListStoredDefinitionsResponse> definitions;
 
@@ -53,7 +58,11 @@ final class GenerationSpecs<T> {
         .flatMap(definition -> definition.getGenerationsList().stream())
         .filter(generation -> generation.getNumber() == number)
         .findFirst()
-        .map(generation -> Definitions.readStored(generation.getYaml(), kind))
+        .map(generation -> TableGeneration.of(new DefinitionName(kind.name(), name), generation))
+        .map(
+            found ->
+                SpecTypes.apply(
+                    Definitions.readStored(found.yaml(), kind), StoredTypes.of(found.types())))
         .orElseThrow(
             () ->
                 new ByssusException(

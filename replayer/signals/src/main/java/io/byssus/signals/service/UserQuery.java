@@ -152,7 +152,7 @@ final class UserQuery {
       CelExpression wanted, Result.Builder result, ScanRecord record, CostBudget budget) {
     Map<String, Object> event;
     try {
-      event = JsonValues.readObject(record.getValue().toByteArray());
+      event = JsonValues.readExact(record.getValue().toByteArray());
     } catch (IllegalArgumentException e) {
       throw ByssusException.invalid(
           "names",

@@ -21,6 +21,7 @@ import io.byssus.signals.spec.AggregateSpec;
 import io.byssus.signals.values.AggregateRow;
 import io.byssus.signals.values.Fold;
 import io.byssus.tables.RowKey;
+import io.byssus.tables.types.Values;
 import io.grpc.Context;
 import java.util.List;
 import java.util.Map;
@@ -158,7 +159,9 @@ final class ValuesRead {
 
     Key(String key) {
       this.key = key;
-      this.partitionKey = ByteString.copyFromUtf8(RowKey.of(List.of(key, "")).partitionKey());
+      this.partitionKey =
+          ByteString.copyFromUtf8(
+              RowKey.of(List.of(Values.key(key, source.spec().key()), "")).partitionKey());
     }
 
     void addRow(GetResponse response) {
@@ -181,8 +184,8 @@ final class ValuesRead {
         return false;
       }
       Map<String, Object> values = JsonValues.readObject(row.values().getBytes(UTF_8));
-      return source.spec().suffixes().stream()
-          .anyMatch(suffix -> (Long) values.get("count" + suffix) > MAX_ITEMS);
+      return source.spec().windows().stream()
+          .anyMatch(window -> (Long) values.get("count" + window.suffix()) > MAX_ITEMS);
     }
 
     ScanRequest.Builder itemScan() {

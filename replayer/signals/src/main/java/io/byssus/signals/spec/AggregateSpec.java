@@ -2,13 +2,19 @@ package io.byssus.signals.spec;
 
 import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.Needs;
+import io.byssus.expressions.ValueType;
+import io.byssus.model.Formats;
 import io.byssus.runtime.config.Section;
 import io.byssus.tables.TableInput;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 
 /**
@@ -16,10 +22,11 @@ import java.util.regex.Pattern;
  *
  * @param events the sources; over a table there is one, whose user is the group key
  * @param by the key of an event, in CEL; empty if it is the event's user, and over a table
- * @param over the windows; empty over a table
+ * @param over the windows, including those that only some values have; empty over a table
  * @param values what is computed, in addition to the count
  * @param keepFor how far back values can be computed for a training set
  * @param partitions of the topics of results; fixed for a generation
+ * @param key the type of the keys, as {@link SpecTypes} sets it
  */
 public record AggregateSpec(
     List<EventSource> events,
@@ -27,7 +34,8 @@ public record AggregateSpec(
     List<Window> over,
     List<SessionValue> values,
     Duration keepFor,
-    int partitions)
+    int partitions,
+    ValueType key)
     implements EventSpec {
   /** The name of its kind. */
   public static final String NAME = TableInput.AGGREGATE;
@@ -45,19 +53,34 @@ public record AggregateSpec(
   public static final Duration READ_MARGIN = Duration.ofMinutes(10);
 
   private static final int MAX_WINDOWS = 5;
+
+  /** Of the definition and all its values together. */
+  private static final int MAX_DISTINCT_WINDOWS = 10;
+
+  /** The name of the window that has all events. */
+  private static final String ALL = "all";
+
   private static final Duration DEFAULT_KEEP_FOR = Duration.ofHours(1);
   private static final Duration MAX_DURATION = Duration.ofDays(36_500);
-  private static final Pattern WINDOW = Pattern.compile("[1-9]\\d{0,8}(ms|s|m|h|d)");
+  private static final Pattern WINDOW = Pattern.compile("[1-9]\\d{0,8}(ms|s|m|h|d)|" + ALL);
   private static final Map<String, Long> UNIT_MS =
       Map.of("ms", 1L, "s", 1_000L, "m", 60_000L, "h", 3_600_000L, "d", 86_400_000L);
 
   /**
    * A trailing window.
    *
-   * @param name its size as the definition writes it, which ends the names of its fields
+   * @param name its size as the definition writes it, or {@code all}
    */
   public record Window(String name, long sizeMs) {
+    /** What ends the names of its fields. */
+    public String suffix() {
+      return name.equals(ALL) ? "" : "_" + name;
+    }
+
     static Window parse(String name) {
+      if (name.equals(ALL)) {
+        return new Window(name, MAX_DURATION.toMillis());
+      }
       String unit = name.replaceAll("\\d", "");
       return new Window(name, Long.parseLong(name.replace(unit, "")) * UNIT_MS.get(unit));
     }
@@ -84,9 +107,57 @@ public record AggregateSpec(
     return isOverTable() ? Reproduced.ROWS : Reproduced.NOTHING;
   }
 
-  /** What ends the field names of each window; over a table, one empty text. */
-  public List<String> suffixes() {
-    return isOverTable() ? List.of("") : over.stream().map(one -> "_" + one.name()).toList();
+  /** The windows that have totals; over a table, one that has all rows. */
+  public List<Window> windows() {
+    return isOverTable() ? List.of(Window.parse(ALL)) : over;
+  }
+
+  /** The fields of a key's values, in their order. */
+  public Map<String, ValueType> fields() {
+    Map<String, ValueType> fields = new LinkedHashMap<>();
+    forEachField(fields::put);
+    return fields;
+  }
+
+  private void forEachField(BiConsumer<String, ValueType> action) {
+    for (Window window : windows()) {
+      action.accept("count" + window.suffix(), ValueType.INTEGER);
+      values.stream()
+          .filter(value -> value.isIn(window.name()))
+          .forEach(value -> action.accept(value.name() + window.suffix(), value.result()));
+    }
+  }
+
+  /** Whether its items are stored in a namespace. */
+  public boolean hasItems() {
+    return !isOverTable() || !keepFor.isZero();
+  }
+
+  /**
+   * Whether it keeps the earlier versions of a source's events, for training sets. It does not if a
+   * version could outlast the request to forget its user, because it counts under another user.
+   */
+  public boolean keepsVersions(EventSource source) {
+    boolean hasUsers =
+        source.signal().isPresent()
+            || source.table().filter(TableSource::isKeyedByUser).isPresent();
+    return isOverTable()
+        ? hasItems()
+        : SpecTypes.isMutable(source) && !(hasUsers && source.movesUsers());
+  }
+
+  /** Whether a training set can see later commits in a source's events. */
+  public boolean lacksVersions(EventSource source) {
+    boolean captured =
+        source.mode() == TableSource.Mode.ROWS
+            && source.input().filter(input -> !input.isDerived()).isPresent();
+    boolean view =
+        source.mode() == TableSource.Mode.ROWS
+            && source
+                .input()
+                .filter(input -> input.from().kind().equals(TableInput.VIEW))
+                .isPresent();
+    return (captured || view || SpecTypes.isMutable(source)) && !keepsVersions(source);
   }
 
   /** The size of the longest window. */
@@ -129,12 +200,20 @@ public record AggregateSpec(
 
     @Override
     public Needs needs(String name, AggregateSpec spec) {
-      return spec.isOverTable() ? spec.needs(name) : spec.needs(name).serves(items(name));
+      return spec.hasItems() ? spec.needs(name).serves(items(name)) : spec.needs(name);
     }
 
     @Override
     public Map<String, Integer> settingFormats(AggregateSpec spec) {
-      return Map.of(spec.isOverTable() ? "from" : "over", TableInput.FORMAT);
+      if (spec.isOverTable()) {
+        return spec.hasItems()
+            ? Map.of("keepFor", Formats.TYPES)
+            : Map.of("from", TableInput.FORMAT);
+      }
+      boolean extended =
+          spec.over().stream().anyMatch(window -> window.name().equals(ALL))
+              || spec.values().stream().anyMatch(value -> !value.over().isEmpty());
+      return Map.of("over", extended ? Formats.TYPES : TableInput.FORMAT);
     }
 
     @Override
@@ -145,11 +224,18 @@ public record AggregateSpec(
       AggregateSpec aggregate =
           spec.hasKey("from") && !spec.hasKey("over") ? overTable(spec) : overEvents(spec);
       SessionValue.checkAll(spec, aggregate.values(), aggregate.events(), "count", "until");
+      Set<String> fields = new HashSet<>();
+      aggregate.forEachField(
+          (field, type) -> {
+            if (!fields.add(field) && aggregate.over().contains(Window.parse(ALL))) {
+              spec.problem("values", "two results would be named " + field + "; rename a value");
+            }
+          });
       return aggregate;
     }
 
     private static AggregateSpec overTable(Section spec) {
-      for (String key : List.of("user", "sources", "keepFor")) {
+      for (String key : List.of("user", "sources")) {
         if (spec.hasKey(key)) {
           spec.skip(key);
           spec.problem(key, TableSource.Use.GROUPS.refusal());
@@ -163,9 +249,10 @@ public record AggregateSpec(
           List.of(source),
           Optional.empty(),
           List.of(),
-          values(spec, TableSource.ROW_VARIABLES),
-          Duration.ZERO,
-          SignalSpec.partitions(spec));
+          values(spec, TableSource.ROW_VARIABLES, false),
+          keepFor(spec).orElse(Duration.ZERO),
+          SignalSpec.partitions(spec),
+          ValueType.UNKNOWN);
     }
 
     private static AggregateSpec overEvents(Section spec) {
@@ -178,40 +265,78 @@ public record AggregateSpec(
                       + " default the user")
               .filter(key -> !events.stream().allMatch(source -> source.user().equals(key)));
       Expressions.checkSourceNames(spec, "by", by.orElse(""), events);
-      return new AggregateSpec(
-          events,
-          by,
-          windows(spec),
-          values(spec, Expressions.EVENT),
-          spec.duration("keepFor", Duration.ZERO, MAX_DURATION)
-              .about("over events, how old the times of a training set may be")
-              .orElse(DEFAULT_KEEP_FOR),
-          SignalSpec.partitions(spec));
-    }
-
-    private static List<Window> windows(Section spec) {
-      List<String> names =
-          spec.allMatching("over", WINDOW, "a duration with one unit, such as 90m or 30d")
-              .about(
-                  "the sizes of 1 to 5 trailing windows; without it, the current rows of the table"
-                      + " in 'from' are aggregated")
-              .check(all -> !all.isEmpty() && all.size() <= MAX_WINDOWS, "1 to 5 windows")
-              .check(all -> Set.copyOf(all).size() == all.size(), "a list without repetitions")
-              .orElse(List.of());
+      List<String> usual =
+          windows(
+              spec,
+              "the sizes of 1 to 5 trailing windows, or 'all' for all events; without it, the current"
+                  + " rows of the table in 'from' are aggregated");
       if (!spec.hasKey("over") && !spec.isDescribing()) {
         spec.problem(
             "over", "missing: list windows such as [1h, 1d], or set 'from' to aggregate a table");
       }
-      List<Window> windows =
-          names.stream().filter(WINDOW.asMatchPredicate()).map(Window::parse).toList();
-      if (windows.stream().anyMatch(window -> window.sizeMs() > MAX_DURATION.toMillis())) {
-        spec.problem("over", "has a window of more than " + MAX_DURATION.toDays() + " days");
+      List<SessionValue> values = values(spec, Expressions.EVENT, true);
+      Set<String> names = new LinkedHashSet<>(usual);
+      values.forEach(value -> names.addAll(value.over()));
+      if (names.size() > MAX_DISTINCT_WINDOWS) {
+        spec.problem(
+            "values",
+            "have %d different windows; the limit is %d"
+                .formatted(names.size(), MAX_DISTINCT_WINDOWS));
       }
-      return windows;
+      if (names.size() > usual.size()) {
+        values =
+            values.stream()
+                .map(value -> value.over().isEmpty() ? value.withWindows(usual) : value)
+                .toList();
+      }
+      return new AggregateSpec(
+          events,
+          by,
+          names.stream().map(Window::parse).toList(),
+          values,
+          keepFor(spec).orElse(DEFAULT_KEEP_FOR),
+          SignalSpec.partitions(spec),
+          ValueType.UNKNOWN);
     }
 
-    private static List<SessionValue> values(Section spec, List<String> variables) {
-      return spec.sections("values", one -> SessionValue.read(one, variables))
+    private static Optional<Duration> keepFor(Section spec) {
+      return spec.duration("keepFor", Duration.ZERO, MAX_DURATION)
+          .about(
+              "how old the times of a training set may be; by default 1h over events, and 0s over a table")
+          .optional();
+    }
+
+    private static List<String> windows(Section spec, String about) {
+      List<String> names =
+          spec
+              .allMatching("over", WINDOW, "a duration with one unit, such as 90m or 30d, or 'all'")
+              .about(about)
+              .check(all -> !all.isEmpty() && all.size() <= MAX_WINDOWS, "1 to 5 windows")
+              .check(all -> Set.copyOf(all).size() == all.size(), "a list without repetitions")
+              .orElse(List.of())
+              .stream()
+              .filter(WINDOW.asMatchPredicate())
+              .toList();
+      if (names.stream().anyMatch(name -> Window.parse(name).sizeMs() > MAX_DURATION.toMillis())) {
+        spec.problem("over", "has a window of more than " + MAX_DURATION.toDays() + " days");
+      }
+      return names;
+    }
+
+    private static List<SessionValue> values(
+        Section spec, List<String> variables, boolean hasWindows) {
+      return spec.sections(
+              "values",
+              one -> {
+                List<String> own =
+                    windows(one, "the windows of this value, instead of those of the definition");
+                if (!hasWindows && !own.isEmpty()) {
+                  one.problem(
+                      "over",
+                      "needs 'over' and 'time' in the definition too; without them, the table's current rows are aggregated");
+                }
+                return SessionValue.read(one, variables).withWindows(hasWindows ? own : List.of());
+              })
           .about("the values to compute, in addition to the count")
           .orElse(List.of());
     }

@@ -2,10 +2,13 @@ package io.byssus.signals.spec;
 
 import io.byssus.definitions.ClassName;
 import io.byssus.definitions.DefinitionName;
+import io.byssus.expressions.JsonValues;
 import io.byssus.runtime.config.Section;
 import io.byssus.tables.TableInput;
+import io.byssus.tables.types.TableType;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -27,6 +30,7 @@ import java.util.stream.Stream;
  * @param time when it happened
  * @param id what distinguishes events of one user and time; empty: the event's place in its topic
  * @param where which events count
+ * @param type of the events, as {@link SpecTypes} sets it; empty in a generation without types
  */
 public record EventSource(
     String topic,
@@ -40,7 +44,8 @@ public record EventSource(
     String user,
     EventTime time,
     Optional<String> id,
-    String where) {
+    String where,
+    Optional<TableType> type) {
   private static final Pattern TOPIC = Pattern.compile("[a-zA-Z0-9._-]{1,249}");
   private static final int MAX_FILES = 100;
   private static final int MAX_SOURCES = 50;
@@ -59,7 +64,8 @@ public record EventSource(
           "event.user",
           EventTime.DEFAULT,
           Optional.empty(),
-          "true");
+          "true",
+          Optional.of(TableType.UNKNOWN));
 
   public EventSource {
     history = List.copyOf(history);
@@ -185,7 +191,8 @@ public record EventSource(
             "where",
             "a filter that selects the events to process",
             defaults.where(),
-            variables));
+            variables),
+        defaults.type());
   }
 
   private EventSource checked(Section spec) {
@@ -220,6 +227,28 @@ public record EventSource(
           "names " + history.size() + " files; the limit is 100, so match several files with *");
     }
     return this;
+  }
+
+  EventSource withType(Optional<TableType> other) {
+    return new EventSource(
+        topic, signal, table, protobuf, registry, history, partial, function, user, time, id, where,
+        other);
+  }
+
+  /** Reads an event's JSON. Its fractions are doubles for a plug-in, whose interface says so. */
+  public Map<String, Object> parse(byte[] json) {
+    return type.isPresent() && function.isEmpty()
+        ? JsonValues.readExact(json)
+        : JsonValues.readObject(json);
+  }
+
+  /** Whether an event can belong to another user than the result from which it was read. */
+  public boolean movesUsers() {
+    boolean keepsUser =
+        table
+            .map(one -> one.isKeyedByUser() && user.equals(TableSource.PARTITION_KEY))
+            .orElse(user.equals("event.user"));
+    return !keepsUser || function.isPresent();
   }
 
   /** The name of the topic, signal or table, which expressions see as {@code source}. */

@@ -39,6 +39,12 @@ public final class IdOrder {
     return Arrays.copyOf(key.array(), key.position() + 1);
   }
 
+  /** An id that is ordered as a text is, for example one of {@code OrderedText}. */
+  public static String asText(String ordered) {
+    // A letter follows a digit, so no part counts as a number.
+    return ordered + "\0" + "0a";
+  }
+
   /** What precedes the last slash names the source, and does not count. */
   private static boolean isNumbered(byte[] text) {
     for (int i = text.length - 1; i > 0 && text[i] != '/'; i--) {

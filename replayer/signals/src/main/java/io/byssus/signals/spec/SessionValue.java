@@ -1,8 +1,10 @@
 package io.byssus.signals.spec;
 
+import io.byssus.expressions.ValueType;
 import io.byssus.runtime.config.Section;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -13,8 +15,16 @@ import java.util.regex.Pattern;
  * @param function what is computed
  * @param of of each event, in CEL over {@code event}
  * @param most how many values {@link Aggregate#TOP} and {@link Aggregate#LAST} have
+ * @param over the windows of an Aggregate in which it is computed; empty for all of them
+ * @param input the type of {@code of}; empty in a generation without types
  */
-public record SessionValue(String name, Aggregate function, String of, int most) {
+public record SessionValue(
+    String name,
+    Aggregate function,
+    String of,
+    int most,
+    List<String> over,
+    Optional<ValueType> input) {
   private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9_]{0,39}");
   private static final int MOST = 100;
   private static final int MAX_VALUES = 20;
@@ -81,6 +91,36 @@ public record SessionValue(String name, Aggregate function, String of, int most)
         Expressions.required(r, "of", "the value to aggregate", variables),
         r.integer("most", 1, MOST)
             .about("how many values the aggregates 'top' and 'last' keep")
-            .orElse(USUAL));
+            .orElse(USUAL),
+        List.of(),
+        Optional.of(ValueType.UNKNOWN));
+  }
+
+  SessionValue withWindows(List<String> windows) {
+    return new SessionValue(name, function, of, most, List.copyOf(windows), input);
+  }
+
+  SessionValue withInput(Optional<ValueType> type) {
+    return new SessionValue(name, function, of, most, over, type);
+  }
+
+  /** Whether it is computed in the window with a name. */
+  public boolean isIn(String window) {
+    return over.isEmpty() || over.contains(window);
+  }
+
+  /** The type of the computed value. */
+  ValueType result() {
+    ValueType type = input.orElse(ValueType.UNKNOWN);
+    return switch (function) {
+      case COUNT, DISTINCT -> ValueType.INTEGER;
+      case SUM -> type.kind().isNumber() ? type : ValueType.UNKNOWN;
+      case AVG -> type.equals(ValueType.FLOAT) ? type : ValueType.DECIMAL;
+      case MIN, MAX -> type;
+      case LAST -> new ValueType.ListOf(type);
+      case TOP ->
+          new ValueType.ListOf(
+              ValueType.Row.UNTYPED.with("value", type).with("count", ValueType.INTEGER));
+    };
   }
 }

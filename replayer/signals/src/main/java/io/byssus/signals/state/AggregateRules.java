@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.byssus.model.XxHash64;
 import io.byssus.replayer.streams.Keys;
 import io.byssus.signals.spec.AggregateSpec;
-import io.byssus.signals.spec.SignalKey;
 import io.byssus.signals.state.ItemWindows.Item;
 import io.byssus.signals.state.Section.Entry;
 import io.byssus.signals.state.Step.Result;
@@ -31,7 +30,6 @@ public final class AggregateRules extends Rules {
   public static final int ROW_LEFT = SegmentRules.EXIT;
 
   private static final int ROWS_TABLE = 0;
-  private static final int ITEMS_TABLE = 1;
 
   /** With {@code by}, from the position of an item to the earlier of its time and its timestamp. */
   private static final int KNOWN = 8;
@@ -77,8 +75,8 @@ public final class AggregateRules extends Rules {
     return RowKey.escaped(user) + "/" + id;
   }
 
-  private static String owner(String id) {
-    return RowKey.unescaped(id.substring(0, id.indexOf('/')));
+  private long ownerForgottenMs(String id) {
+    return forgottenMs.applyAsLong(RowKey.unescaped(id.substring(0, id.indexOf('/'))));
   }
 
   @Override
@@ -88,23 +86,24 @@ public final class AggregateRules extends Rules {
       return;
     }
     long knownMs = Math.min(event.timeMs(), step.timestampMs());
-    if (spec.by().isPresent() && knownMs <= forgottenMs.applyAsLong(owner(event.id()))) {
+    if (spec.by().isPresent() && knownMs <= ownerForgottenMs(event.id())) {
       return;
     }
     ItemWindows windows = openAtEvent(state, step);
     boolean settled = windows.advance(step);
     SessionInputs inputs = SessionInputs.parse(event.value());
     byte[] position = position(event);
-    if (windows.put(position, new Item(event.id(), inputs))) {
+    var item = new Item(event.id(), inputs);
+    Item before = step.commit == null ? null : windows.get(position);
+    if (windows.put(position, item)) {
       List<String> problems = inputs.problems();
       if (!problems.isEmpty()) {
         String why = "it is counted, but is left out of these values: ";
         step.report(state.key, event, why + String.join("; ", problems));
       }
-      if (!spec.isOverTable()) {
-        long leavesMs = event.timeMs() + longestMs;
-        step.put(itemRow(state, event.timeMs(), event.id()), new Result(inputs.toJson(), leavesMs));
-        retention.schedule(leavesMs, step);
+      if (spec.hasItems()) {
+        new ItemVersions(spec, state, step).replace(position, event.id(), before, item);
+        retention.schedule(event.timeMs() + longestMs, step);
       }
     }
     if (spec.by().isPresent()) {
@@ -117,8 +116,10 @@ public final class AggregateRules extends Rules {
   void retract(KeyState state, KeptEvent event, Step step) {
     ItemWindows windows = openAtEvent(state, step);
     boolean settled = windows.advance(step);
-    if (remove(state, windows, position(event)) && !spec.isOverTable()) {
-      step.delete(itemRow(state, event.timeMs(), event.id()));
+    byte[] position = position(event);
+    Item before = step.commit == null ? null : windows.get(position);
+    if (remove(state, windows, position) && spec.hasItems()) {
+      new ItemVersions(spec, state, step).replace(position, event.id(), before, null);
     }
     finish(state, windows, settled, step);
     if (windows.isEmpty()) {
@@ -147,12 +148,18 @@ public final class AggregateRules extends Rules {
 
   @Override
   void advance(KeyState state, long nowMs, Step step) {
+    if (!spec.hasItems()) {
+      return;
+    }
+    var versions = new ItemVersions(spec, state, step);
+    versions.expire(nowMs);
     if (spec.isOverTable() || nowMs == Long.MIN_VALUE) {
       return;
     }
     state.reachedMs = nowMs;
     ItemWindows windows = new ItemWindows(spec, off, state);
     unscrubbed(state, windows, step).resume(step);
+    versions.unscrubbed(this::ownerForgottenMs).resume(step);
     boolean settled = windows.advance(step);
     if (settled) {
       expire(state, windows, nowMs, step);
@@ -160,6 +167,7 @@ public final class AggregateRules extends Rules {
     if (spec.by().isPresent()) {
       state.section(KNOWN).tightenBounds();
       windows.tightenBounds();
+      versions.tightenBounds();
     }
     finish(state, windows, settled, step);
   }
@@ -173,6 +181,7 @@ public final class AggregateRules extends Rules {
         return;
       }
       remove(state, windows, item.key());
+      new ItemVersions(spec, state, step).discard(item.key());
       step.spend(item.value().length);
     }
   }
@@ -214,6 +223,11 @@ public final class AggregateRules extends Rules {
     if (spec.by().isPresent()) {
       ItemWindows windows = new ItemWindows(spec, off, state);
       unscrubbed(state, windows, step).add(Keys.FIRST, Keys.LAST, step);
+      if (spec.events().stream().anyMatch(spec::keepsVersions)) {
+        new ItemVersions(spec, state, step)
+            .unscrubbed(this::ownerForgottenMs)
+            .add(Keys.FIRST, Keys.LAST, step);
+      }
       windows.save();
       // The timer sends the row.
       step.continueLater();
@@ -226,11 +240,11 @@ public final class AggregateRules extends Rules {
         state.section(ItemWindows.ITEMS),
         entry -> {
           String id = Item.read(entry.value()).id();
-          long untilMs = forgottenMs.applyAsLong(owner(id));
+          long untilMs = ownerForgottenMs(id);
           if (untilMs != Long.MIN_VALUE
               && Keys.number(state.section(KNOWN).get(entry.key())) <= untilMs) {
             remove(state, windows, entry.key());
-            step.delete(itemRow(state, entry.timeMs(), id));
+            new ItemVersions(spec, state, step).replace(entry.key(), id, null, null);
           }
           return true;
         });
@@ -238,10 +252,6 @@ public final class AggregateRules extends Rules {
 
   private static Row totalsRow(KeyState state) {
     return Row.of(ROWS_TABLE, state.key, "");
-  }
-
-  private static Row itemRow(KeyState state, long timeMs, String id) {
-    return new Row(ITEMS_TABLE, SignalKey.of(state.key, timeMs, id));
   }
 
   /** No release that reads rows can run an Aggregate. */

@@ -86,7 +86,7 @@ final class ItemWindows {
     int windows = Math.max(1, spec.over().size());
     for (int w = 0; w < windows; w++) {
       tails.add(new Cursor());
-      totals.add(new Totals(spec.values(), state.section(COUNTS), w, windows));
+      totals.add(new Totals(spec, state.section(COUNTS), w));
     }
     stored = state.section(TOTALS).get(Keys.FIRST);
     if (stored != null) {
@@ -124,6 +124,12 @@ final class ItemWindows {
     if (!Arrays.equals(bytes, stored)) {
       state.section(TOTALS).put(Keys.FIRST, bytes);
     }
+  }
+
+  /** The item at a position, or null. */
+  Item get(byte[] position) {
+    byte[] bytes = items.get(position);
+    return bytes == null ? null : Item.read(bytes);
   }
 
   /** Replaces the item at a position, or removes it if {@code item} is null; false if unchanged. */
@@ -276,7 +282,7 @@ final class ItemWindows {
   AggregateRow row() {
     return totals.stream().allMatch(window -> window.count() == 0)
         ? null
-        : new AggregateRow(Totals.json(totals, spec.suffixes()), untilMs());
+        : new AggregateRow(Totals.json(totals), untilMs());
   }
 
   /** Removes deleted keys from the key's head, where they may name a forgotten user. */

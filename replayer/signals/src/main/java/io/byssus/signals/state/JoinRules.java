@@ -137,7 +137,7 @@ public final class JoinRules extends Rules {
       setJoined(state, event, event.value().getBytes(UTF_8), step);
       return;
     }
-    Map<String, Object> parsed = parse(event);
+    Map<String, Object> parsed = value.parse(event);
     long knownMs = Math.min(event.timeMs(), step.timestampMs());
     Stored stored = new Stored((String) parsed.get(USER), knownMs, NO_RESULT, event);
     if (isForgotten(stored)) {
@@ -197,7 +197,8 @@ public final class JoinRules extends Rules {
           if (isForgotten(stored)) {
             events.delete(entry.key());
           } else if (isComputable(state, stored.event())) {
-            long outcome = compute(state, stored, parse(stored.event()), stored.outcome(), step);
+            long outcome =
+                compute(state, stored, value.parse(stored.event()), stored.outcome(), step);
             if (outcome == UNFINISHED) {
               return false;
             }
@@ -354,7 +355,7 @@ public final class JoinRules extends Rules {
 
   @Override
   String userInRow(KeptEvent event) {
-    return (String) parse(event).get(USER);
+    return (String) value.parse(event).get(USER);
   }
 
   /** Every result is sent again, since the one that was sent may hold an error message. */
@@ -381,9 +382,5 @@ public final class JoinRules extends Rules {
         step.put(new Row(0, key), new Result("", Step.NEVER));
       }
     }
-  }
-
-  private static Map<String, Object> parse(KeptEvent event) {
-    return JsonValues.readWrapped(event.value().getBytes(UTF_8));
   }
 }

@@ -1,16 +1,22 @@
 package io.byssus.signals.state;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.byssus.expressions.CelExpression;
 import io.byssus.expressions.CostBudget;
 import io.byssus.expressions.JsonValues;
 import io.byssus.expressions.LongListExpression;
+import io.byssus.expressions.ValueType;
 import io.byssus.replayer.streams.Keys;
 import io.byssus.signals.spec.SignalSpec;
+import io.byssus.signals.spec.SourceExpression;
+import io.byssus.signals.spec.SpecTypes;
 import io.byssus.signals.state.Section.Entry;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * Computes {@code value} of a join: at once for a short list {@code joined}, and by a {@link Scan}
@@ -19,10 +25,29 @@ import java.util.function.Function;
 final class JoinedValue {
   private final CelExpression expression;
   private final LongListExpression longList;
+  private final boolean exact;
+  private final ValueType eventType;
+  private final ValueType joinedType;
 
   JoinedValue(SignalSpec spec) {
-    expression = new CelExpression(spec.value(), List.of(CelExpression.EVENT, SignalSpec.JOINED));
-    longList = new LongListExpression(expression, SignalSpec.JOINED);
+    var plain = new CelExpression(spec.value(), List.of(CelExpression.EVENT, SignalSpec.JOINED));
+    UnaryOperator<CelExpression> rewrite =
+        spec.sources().stream().anyMatch(SourceExpression::hasColumns)
+            ? part -> part.overColumnsOfEvents(false)
+            : UnaryOperator.identity();
+    expression = rewrite.apply(plain);
+    longList = new LongListExpression(plain, SignalSpec.JOINED, rewrite);
+    exact = spec.events().get(0).type().isPresent();
+    Map<String, ValueType> types = SpecTypes.joinVariables(spec);
+    eventType = types.get(CelExpression.EVENT);
+    joinedType = types.get(SignalSpec.JOINED).item();
+  }
+
+  /** Reads the user and the fields of one of the signal's own events. */
+  Map<String, Object> parse(KeptEvent event) {
+    Map<String, Object> parsed = JsonValues.readWrapped(event.value().getBytes(UTF_8), exact);
+    eventType.convert(parsed.get(CelExpression.EVENT));
+    return parsed;
   }
 
   /**
@@ -31,7 +56,7 @@ final class JoinedValue {
    * @throws IllegalArgumentException if it has none
    */
   Object of(Object event, List<Entry> entries, Step step) {
-    List<Object> joined = entries.stream().map(JoinedValue::decode).toList();
+    List<Object> joined = entries.stream().map(this::decode).toList();
     Map<String, Object> variables = Map.of(CelExpression.EVENT, event, SignalSpec.JOINED, joined);
     return charged(budget -> expression.evaluate(variables, budget), step);
   }
@@ -46,8 +71,9 @@ final class JoinedValue {
     return new Scan(identity, longList.start(Map.of(CelExpression.EVENT, event)), from, to);
   }
 
-  private static Object decode(Entry joined) {
-    return JsonValues.readWrapped(joined.value()).get(CelExpression.EVENT);
+  private Object decode(Entry joined) {
+    return joinedType.convert(
+        JsonValues.readWrapped(joined.value(), exact).get(CelExpression.EVENT));
   }
 
   private static Object charged(Function<CostBudget, Object> evaluation, Step step) {
@@ -63,7 +89,7 @@ final class JoinedValue {
    * An evaluation that takes several steps. It is held only in memory, and starts again if the task
    * moves. If the entries change meanwhile, the join's backlog has the event computed again.
    */
-  static final class Scan {
+  final class Scan {
     private final byte[] identity;
     private final LongListExpression.Evaluation evaluation;
     private final byte[] from;

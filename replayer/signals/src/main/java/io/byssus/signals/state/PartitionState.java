@@ -95,12 +95,17 @@ public final class PartitionState {
 
   /** Applies an event. If it is refused, it changes nothing and becomes a dead letter. */
   public void add(byte[] key, KeptEvent event, long timestampMs) {
+    add(key, event, timestampMs, null);
+  }
+
+  /** As {@link #add(byte[], KeptEvent, long)}; {@code commit} is that of {@link Step#commit}. */
+  public void add(byte[] key, KeptEvent event, long timestampMs, Commit commit) {
     environment.refreshForgotten();
     if (event.kind() == KeptEvent.FORGET.kind()) {
       forget(key, timestampMs);
       return;
     }
-    Update update = apply(key, event, timestampMs, null);
+    Update update = apply(key, event, timestampMs, null, commit);
     if (update == null) {
       return;
     }
@@ -111,9 +116,9 @@ public final class PartitionState {
   }
 
   /** Applies a claim, as {@link #add} applies an event. */
-  public void claim(byte[] key, Claim claim, long timestampMs) {
+  public void claim(byte[] key, Claim claim, long timestampMs, Commit commit) {
     environment.refreshForgotten();
-    Update update = apply(key, claim.event(), timestampMs, claim);
+    Update update = apply(key, claim.event(), timestampMs, claim, commit);
     if (update != null) {
       update.commitOrDelete();
     }
@@ -124,11 +129,12 @@ public final class PartitionState {
    *
    * @param claim null if the event has none
    */
-  private Update apply(byte[] key, KeptEvent event, long timestampMs, Claim claim) {
+  private Update apply(byte[] key, KeptEvent event, long timestampMs, Claim claim, Commit commit) {
     if (Math.min(event.timeMs(), timestampMs) <= forgottenMs(key)) {
       return null;
     }
     Update update = new Update(key, timestampMs);
+    update.step.commit = commit;
     try {
       check(update.state, event);
       if (claim == null) {

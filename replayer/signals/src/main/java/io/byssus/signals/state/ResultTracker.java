@@ -12,7 +12,6 @@ import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.IdOrder;
 import io.byssus.signals.spec.SignalKey;
-import io.byssus.signals.spec.TableSource;
 import io.byssus.tables.RowKey;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -135,12 +134,7 @@ public final class ResultTracker {
     this.environment = environment;
     this.lifetimeMs = spec.lifetime(source).map(Duration::toMillis);
     this.keyedByUser = spec.isKeyedByUser();
-    boolean keepsUser =
-        source
-            .table()
-            .map(table -> table.isKeyedByUser() && source.user().equals(TableSource.PARTITION_KEY))
-            .orElse(source.user().equals("event.user"));
-    this.movesUsers = !keepsUser || source.function().isPresent();
+    this.movesUsers = source.movesUsers();
     this.output = output;
     byte[] stored = store.get(NEXT_REQUEST);
     this.nextRequest = stored == null ? 0 : Keys.number(stored);

@@ -29,6 +29,9 @@ public final class Step {
   /** The key's unfinished scan, which {@link PartitionState} keeps between the steps of timers. */
   JoinedValue.Scan scan;
 
+  /** The commit that caused the step; null unless an Aggregate keeps the versions of its event. */
+  Commit commit;
+
   /** Whether {@link #scan} is kept. */
   boolean mayScan;
 

@@ -16,7 +16,7 @@ final class AggregateItems implements UserComputation.Keeper {
 
   AggregateItems(AggregateSpec spec, EventSource source) {
     this.values = SessionValues.of(spec, source);
-    this.by = spec.by().map(text -> new KeyReader("'by'", text, source));
+    this.by = spec.by().map(text -> new KeyReader("'by'", text, source, Optional.of(spec.key())));
   }
 
   @Override

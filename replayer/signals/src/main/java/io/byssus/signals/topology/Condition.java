@@ -4,7 +4,7 @@ import io.byssus.expressions.CelExpression;
 import io.byssus.expressions.CostLimitException;
 import io.byssus.expressions.MissingFieldException;
 import io.byssus.signals.spec.EventSource;
-import io.byssus.signals.spec.TableSource;
+import io.byssus.signals.spec.SourceExpression;
 import java.util.Map;
 
 /** A condition over the events of a source. Over a table, it treats columns as views do. */
@@ -14,10 +14,7 @@ final class Condition {
 
   Condition(String text, EventSource source) {
     this.overTable = source.table().isPresent();
-    this.expression =
-        overTable
-            ? new CelExpression(text, TableSource.ROW_VARIABLES).overUntypedColumns(true)
-            : new CelExpression(text);
+    this.expression = SourceExpression.condition(text, source).compiled();
   }
 
   /** As {@link CelExpression#holds(Map)}; as in SQL, a condition that fails on NULL is false. */

@@ -6,15 +6,24 @@ import io.byssus.events.RegistryDecoder;
 import io.byssus.events.TimeFormat;
 import io.byssus.expressions.CelExpression;
 import io.byssus.expressions.JsonValues;
+import io.byssus.expressions.QuotedNumber;
+import io.byssus.expressions.ValueType;
 import io.byssus.model.Limits;
 import io.byssus.signals.events.ProtobufEvents;
+import io.byssus.signals.spec.AggregateSpec;
 import io.byssus.signals.spec.EventSource;
+import io.byssus.signals.spec.IdOrder;
+import io.byssus.signals.spec.SessionValue;
 import io.byssus.signals.spec.SignalKey;
+import io.byssus.signals.spec.SourceExpression;
+import io.byssus.signals.spec.SpecTypes;
 import io.byssus.signals.spec.TableSource;
 import io.byssus.signals.state.Environment;
 import io.byssus.tables.ControlRecords;
 import io.byssus.tables.TableRecord;
 import io.byssus.tables.TableRecordReader;
+import io.byssus.tables.types.OrderedText;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Instant;
@@ -53,6 +62,9 @@ final class EventReader {
   private final Optional<KeyReader> id;
   private final ToLongFunction<String> forgottenMs;
 
+  /** Whether the order of the rows' keys affects the results, and their ids appear in none. */
+  private final boolean ordersRows;
+
   /**
    * Compiles the expressions of a source.
    *
@@ -75,8 +87,17 @@ final class EventReader {
             .map(text -> new Condition(text, source))
             .toList();
     this.userSetting = plan.spec().hasUsers() ? "user" : "by";
-    this.user = new KeyReader(plan.spec().hasUsers() ? "user" : "key", source.user(), source);
-    this.time = CelExpression.forKey(source.time().expression());
+    ValueType userType =
+        events.contains(source) ? SpecTypes.user(plan.spec()) : KeyReader.joinKeyType(plan.spec());
+    this.user =
+        new KeyReader(
+            plan.spec().hasUsers() ? "user" : "key", source.user(), source, Optional.of(userType));
+    this.time = SourceExpression.key(source.time().expression(), source).compiled();
+    this.ordersRows =
+        plan.spec() instanceof AggregateSpec aggregate
+            && aggregate.isOverTable()
+            && aggregate.values().stream()
+                .anyMatch(value -> value.function() == SessionValue.Aggregate.LAST);
     TimeFormat format = source.time().format();
     // Columns such as DATETIME have no offset.
     this.timeFormat =
@@ -88,7 +109,7 @@ final class EventReader {
             .id()
             .or(() -> source.signal().map(any -> "event.id"))
             .filter(any -> source.mode() != TableSource.Mode.VERSIONS)
-            .map(text -> new KeyReader("id", text, source));
+            .map(text -> new KeyReader("id", text, source, Optional.empty()));
     boolean hasUsers =
         plan.spec().hasUsers() && (plan.spec().isKeyedByUser() || events.contains(source));
     this.forgottenMs = hasUsers ? environment::forgottenMs : key -> Long.MIN_VALUE;
@@ -106,7 +127,7 @@ final class EventReader {
       throws BadEventException {
     try {
       if (source.table().isPresent() && !fromFile) {
-        return read(TableRow.read(source.table().get(), record), record, place);
+        return read(TableRow.read(source, record), record, place);
       }
       Optional<Map<String, Object>> decoded =
           source.signal().isPresent()
@@ -138,7 +159,7 @@ final class EventReader {
       return List.of();
     }
     try {
-      return read(TableRow.ended(source.table().orElseThrow(), record), record, place).stream()
+      return read(TableRow.ended(source, record), record, place).stream()
           .filter(
               old ->
                   begun.stream()
@@ -157,8 +178,11 @@ final class EventReader {
       return List.of();
     }
     TableRow row = found.get();
-    return read(
-            row.fields(), new KafkaFields(record, place, Optional.empty()), row.id(), row.timeMs())
+    String rowId =
+        ordersRows && source.type().isPresent()
+            ? IdOrder.asText(OrderedText.ofKey(row.key(), source.type().get().key()))
+            : row.id();
+    return read(row.fields(), new KafkaFields(record, place, Optional.empty()), rowId, row.timeMs())
         .stream()
         // The tombstone of a forgotten row is newer than the cutoff, but must not bring the row
         // back.
@@ -170,13 +194,16 @@ final class EventReader {
       Map<String, Object> event, Object kafka, String defaultId, OptionalLong timeMs)
       throws BadEventException {
     if (function.isEmpty()) {
+      source.type().ifPresent(type -> type.row().convert(event));
       return evaluate(event, kafka, defaultId, timeMs);
     }
     List<ReadEvent> read = new ArrayList<>();
     int number = 0;
     for (Map<String, Object> one : apply(function.get(), event)) {
       // Exactly as if it had been written so, whatever classes its values have.
-      Map<String, Object> written = JsonValues.readObject(JsonValues.write(one));
+      byte[] json = JsonValues.write(one);
+      Map<String, Object> written =
+          source.type().isPresent() ? JsonValues.readExact(json) : JsonValues.readObject(json);
       read.addAll(
           evaluate(written, kafka, number == 0 ? defaultId : defaultId + "-" + number, timeMs));
       number++;
@@ -254,10 +281,10 @@ final class EventReader {
       throw new BadEventException("it has no value (the Kafka record's value is null)");
     }
     if (fromFile) {
-      return JsonValues.readObject(value);
+      return source.parse(value);
     }
     if (registry.isPresent()) {
-      if (registry.get().decode(value, JsonValues::readObject) instanceof Map<?, ?> fields) {
+      if (registry.get().decode(value, source::parse) instanceof Map<?, ?> fields) {
         return (Map<String, Object>) fields;
       }
       throw new BadEventException("its schema is not a record with named fields");
@@ -267,7 +294,7 @@ final class EventReader {
           "it appears to start with a Schema Registry schema id; set schemaRegistry in the"
               + " definition");
     }
-    return protobuf.isPresent() ? protobuf.get().read(value) : JsonValues.readObject(value);
+    return protobuf.isPresent() ? protobuf.get().read(value) : source.parse(value);
   }
 
   /** Not on first use: within an expression, an unavailable registry would fail the event. */
@@ -281,12 +308,12 @@ final class EventReader {
   }
 
   /** Another signal's result, with its user, time and id; {@link TrackStep} handles deletions. */
-  private static Optional<Map<String, Object>> result(byte[] key, byte[] value) {
+  private Optional<Map<String, Object>> result(byte[] key, byte[] value) {
     if (ControlRecords.isKey(key)
         || !(TableRecordReader.read(key, value) instanceof TableRecord.Written written)) {
       return Optional.empty();
     }
-    Map<String, Object> event = JsonValues.readObject(written.row().toByteArray());
+    Map<String, Object> event = source.parse(written.row().toByteArray());
     Map<String, Object> columns = JsonValues.readObject(key);
     String at = String.valueOf(columns.get("at"));
     event.put("user", columns.get("user"));
@@ -296,7 +323,12 @@ final class EventReader {
   }
 
   private long time(Object value) throws BadEventException {
-    long millis = timeFormat.toMillis(value);
+    // Clocks produce floating-point times, which are rounded to the nearest millisecond.
+    long millis =
+        timeFormat.toMillis(
+            value instanceof BigDecimal fraction && fraction.scale() > 0
+                ? (Object) fraction.doubleValue()
+                : QuotedNumber.asStored(value));
     if (millis - clock.millis() > source.time().maxAhead().toMillis()) {
       throw new BadEventException(
           "time "

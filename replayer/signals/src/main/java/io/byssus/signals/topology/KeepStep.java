@@ -3,7 +3,6 @@ package io.byssus.signals.topology;
 import io.byssus.signals.state.Environment;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
-import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.streams.processor.api.Record;
 
 /** Sends what is to be kept of an event to the step that keeps the events of its user. */
@@ -30,12 +29,12 @@ final class KeepStep extends ReadStep {
     return onward(input.end(end), record);
   }
 
-  private static Record<byte[], Outgoing> onward(
+  private Record<byte[], Outgoing> onward(
       UserComputation.Kept kept, Record<byte[], byte[]> record) {
     return new Record<>(
         kept.by().getBytes(StandardCharsets.UTF_8),
         new Outgoing(ONWARD, kept.by(), kept.event().toBytes()),
         record.timestamp(),
-        new RecordHeaders());
+        onwardHeaders());
   }
 }

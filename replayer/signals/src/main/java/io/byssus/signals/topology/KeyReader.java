@@ -1,28 +1,45 @@
 package io.byssus.signals.topology;
 
 import com.google.protobuf.NullValue;
-import io.byssus.expressions.CelExpression;
-import io.byssus.expressions.JsonNumbers;
+import io.byssus.expressions.ValueType;
 import io.byssus.signals.spec.EventSource;
-import io.byssus.signals.spec.TableSource;
-import java.math.BigInteger;
+import io.byssus.signals.spec.EventSpec;
+import io.byssus.signals.spec.SourceExpression;
+import io.byssus.signals.spec.SpecTypes;
+import io.byssus.tables.types.ReleasedValues;
+import io.byssus.tables.types.Values;
 import java.util.Map;
 import java.util.Optional;
 
-/** Evaluates a user, an id or a join key as text; 7 and 7.0 are both "7". A string is unchanged. */
+/** Evaluates a user, an id or a key as text; 7 and 7.0 are both "7". A text is unchanged. */
 final class KeyReader {
   private final String what;
-  private final CelExpression expression;
-  private final boolean overTable;
+  private final SourceExpression expression;
+  private final EventSource source;
 
-  /** Compiles an expression; {@code what} names it in errors. */
-  KeyReader(String what, String text, EventSource source) {
+  /** The type whose text a number gets. */
+  private final ValueType numbers;
+
+  /**
+   * Compiles an expression.
+   *
+   * @param what names it in errors
+   * @param shared the type of the keys of all sources, which must agree on the text of a number
+   */
+  KeyReader(String what, String text, EventSource source, Optional<ValueType> shared) {
     this.what = what;
-    this.expression =
-        source.table().flatMap(TableSource::condition).isPresent()
-            ? new CelExpression(text, TableSource.ROW_VARIABLES)
-            : CelExpression.forKey(text);
-    this.overTable = source.table().isPresent();
+    this.source = source;
+    this.expression = SourceExpression.key(text, source);
+    ValueType own = expression.type();
+    this.numbers =
+        Optional.of(shared.orElse(own))
+            .filter(type -> type.kind().isNumber())
+            .orElse(own.kind().isNumber() ? ValueType.DECIMAL : own);
+  }
+
+  /** The type of a join's keys. If they are the users, they have the users' texts. */
+  static ValueType joinKeyType(EventSpec spec) {
+    return spec.isKeyedByUser() ? SpecTypes.user(spec) : ValueType.UNKNOWN;
   }
 
   String what() {
@@ -31,20 +48,18 @@ final class KeyReader {
 
   /** The text; empty if it is NULL in a table's row. */
   Optional<String> read(Map<String, Object> variables) throws BadEventException {
-    Object value = expression.evaluate(variables);
+    Object value = expression.compiled().evaluate(variables);
     if (value instanceof String text) {
       return Optional.of(text);
     }
-    if (overTable && value instanceof NullValue) {
+    if (source.table().isPresent() && value instanceof NullValue) {
       return Optional.empty();
     }
-    // A larger double may have been rounded, which would merge different users.
-    boolean exact =
-        value instanceof Number && !(value instanceof Double number && Math.abs(number) >= 0x1p53);
-    Object whole = exact ? JsonNumbers.canonical(value) : value;
-    if (whole instanceof Long || whole instanceof BigInteger || whole instanceof Boolean) {
-      return Optional.of(whole.toString());
+    Optional<String> text =
+        source.type().isPresent() ? Values.key(value, numbers) : ReleasedValues.key(value);
+    if (text.isEmpty()) {
+      throw new BadEventException("its " + what + " must be a string or an integer, got " + value);
     }
-    throw new BadEventException("its " + what + " must be a string or an integer, got " + value);
+    return text;
   }
 }

@@ -1,9 +1,12 @@
 package io.byssus.signals.topology;
 
 import io.byssus.events.RegistryUnavailableException;
+import io.byssus.signals.spec.AggregateSpec;
 import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.TableSource;
+import io.byssus.signals.state.Commit;
 import io.byssus.signals.state.Environment;
+import io.byssus.sinks.tracking.Envelope;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -21,6 +24,9 @@ import org.apache.kafka.streams.processor.api.RecordMetadata;
 
 /** Reads events, and sends those that cannot be read to the dead letters, with the reason. */
 abstract class ReadStep implements Processor<byte[], byte[], byte[], Outgoing> {
+  /** The header with which the {@link Commit} of an event reaches its key. */
+  static final String COMMIT = "commit";
+
   /** An event, its key or its headers may be larger than what any other topic takes. */
   private static final int MOST_DEAD_BYTES = 1 << 20;
 
@@ -36,6 +42,11 @@ abstract class ReadStep implements Processor<byte[], byte[], byte[], Outgoing> {
   /** If not, a record's headers are its producer's, and can have any name. */
   private final boolean followsRowStep;
 
+  private final boolean keepsVersions;
+
+  /** Of the current record; null between records, and unless versions are kept. */
+  private Commit commit;
+
   private ProcessorContext<byte[], Outgoing> context;
 
   ReadStep(EventSource source, SignalPlan plan, Environment environment, EventCounts counts) {
@@ -43,6 +54,8 @@ abstract class ReadStep implements Processor<byte[], byte[], byte[], Outgoing> {
     this.deadLetters = plan.deadLetters();
     this.histories = plan.histories().values();
     this.counts = counts;
+    this.keepsVersions =
+        plan.spec() instanceof AggregateSpec aggregate && aggregate.keepsVersions(source);
     this.followsRowStep = source.mode() != TableSource.Mode.ROWS;
   }
 
@@ -89,6 +102,7 @@ abstract class ReadStep implements Processor<byte[], byte[], byte[], Outgoing> {
     boolean readable = true;
     List<ReadEvent> events = List.of();
     try {
+      commit = keepsVersions ? commit(record) : null;
       events = reader.read(read, place, old);
       for (ReadEvent event : events) {
         next(event, record).ifPresent(next::add);
@@ -108,6 +122,22 @@ abstract class ReadStep implements Processor<byte[], byte[], byte[], Outgoing> {
       context.forward(end(end, record));
     }
     finish(record, readable);
+    commit = null;
+  }
+
+  private Commit commit(Record<byte[], byte[]> record) {
+    if (followsRowStep) {
+      return new Commit(record.timestamp(), record.headers().lastHeader(RowStep.SNAPSHOT) != null);
+    }
+    Envelope envelope = Envelope.read(record.value(), record.timestamp());
+    // A database's clock can be ahead.
+    return new Commit(Math.min(envelope.timeMs(), record.timestamp()), envelope.snapshot());
+  }
+
+  /** The headers of a record for the step that keeps the events of a key. */
+  final Headers onwardHeaders() {
+    var headers = new RecordHeaders();
+    return commit == null ? headers : headers.add(COMMIT, commit.toBytes());
   }
 
   private Record<byte[], Outgoing> deadLetter(

@@ -32,6 +32,9 @@ final class RowStep implements Processor<byte[], byte[], byte[], byte[]>, RowPro
   /** Marks a record for the {@code DueTimes}, which the {@link ReadStep} passes on. */
   static final String DUE_TIME = "due-time";
 
+  /** Marks a row that a snapshot has found. */
+  static final String SNAPSHOT = "snapshot";
+
   /** For each partition of each table; all may share one transaction, which must not time out. */
   private static final long MAX_WORK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
@@ -138,9 +141,13 @@ final class RowStep implements Processor<byte[], byte[], byte[], byte[]>, RowPro
     }
     if (table.mode() == TableSource.Mode.VERSIONS
         || (change.cause() != TrackedChange.Cause.SNAPSHOT && table.changes().contains(kind))) {
-      context.forward(
+      var record =
           new Record<>(
-              change.key().toByteArray(), TableRow.encode(change, kind, table), change.timeMs()));
+              change.key().toByteArray(), TableRow.encode(change, kind, table), change.timeMs());
+      if (change.cause() == TrackedChange.Cause.SNAPSHOT) {
+        record.headers().add(SNAPSHOT, new byte[0]);
+      }
+      context.forward(record);
     }
   }
 

@@ -2,24 +2,26 @@ package io.byssus.signals.topology;
 
 import io.byssus.expressions.CelExpression;
 import io.byssus.expressions.CostLimitException;
-import io.byssus.expressions.QuotedNumber;
+import io.byssus.expressions.ValueType;
 import io.byssus.model.Limits;
 import io.byssus.signals.spec.AggregateSpec;
 import io.byssus.signals.spec.EventSource;
+import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.IdOrder;
 import io.byssus.signals.spec.SessionSpec;
 import io.byssus.signals.spec.SessionValue;
 import io.byssus.signals.spec.SessionValue.Aggregate;
+import io.byssus.signals.spec.SourceExpression;
 import io.byssus.signals.spec.TableSource;
 import io.byssus.signals.values.SessionInputs;
-import java.math.BigDecimal;
+import io.byssus.tables.types.ReleasedValues;
+import io.byssus.tables.types.Values;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -29,8 +31,6 @@ import java.util.stream.Stream;
  */
 final class SessionValues {
   private static final int MAX_INPUT_BYTES = 16 << 10;
-
-  private static final Pattern DECIMAL = Pattern.compile("-?(0|[1-9]\\d{0,199})([.]\\d{1,200})?");
 
   /** Covers the field names and the count of an entry of a list. */
   private static final int ENTRY_BYTES = 64;
@@ -50,18 +50,13 @@ final class SessionValues {
   private final List<List<String>> columns;
 
   private SessionValues(
-      List<SessionValue> values, int windows, EventSource source, boolean ofSession) {
+      List<SessionValue> values, int windows, EventSource source, EventSpec spec) {
     this.overTable = source.table().isPresent();
-    this.ofSession = ofSession;
+    this.ofSession = spec instanceof SessionSpec;
     this.values = List.copyOf(values);
     this.expressions =
         values.stream()
-            .map(
-                value ->
-                    overTable && !ofSession
-                        ? new CelExpression(value.of(), TableSource.ROW_VARIABLES)
-                            .overUntypedColumns(false)
-                        : new CelExpression(value.of()))
+            .map(value -> SourceExpression.input(value.of(), source, spec).compiled())
             .toList();
     boolean fixed = source.table().filter(TableSource::hasFixedColumns).isPresent();
     this.columns =
@@ -74,11 +69,11 @@ final class SessionValues {
   }
 
   static SessionValues of(SessionSpec spec, EventSource source) {
-    return new SessionValues(spec.values(), 1, source, true);
+    return new SessionValues(spec.values(), 1, source, spec);
   }
 
   static SessionValues of(AggregateSpec spec, EventSource source) {
-    return new SessionValues(spec.values(), spec.suffixes().size(), source, false);
+    return new SessionValues(spec.values(), spec.windows().size(), source, spec);
   }
 
   /** The value of the event's {@code KeptEvent}, which has this id. */
@@ -139,16 +134,14 @@ final class SessionValues {
   }
 
   private String line(SessionValue value, Object result) {
-    Object input = result instanceof QuotedNumber ? result.toString() : result;
     boolean adds = value.function() == Aggregate.SUM || value.function() == Aggregate.AVG;
-    // Running sessions have refused the strings of topics in sums, and must continue to.
-    boolean takesDecimals = overTable || !ofSession || value.function() != Aggregate.SUM;
-    if ((adds || isExtreme(value))
-        && takesDecimals
-        && input instanceof String text
-        && DECIMAL.matcher(text).matches()) {
-      return new BigDecimal(text).stripTrailingZeros().toPlainString();
-    }
+    Object input =
+        value.input().isPresent()
+            ? typed(value, result)
+            : ReleasedValues.input(
+                result,
+                (adds || isExtreme(value))
+                    && (overTable || !ofSession || value.function() != Aggregate.SUM));
     String line = SessionInputs.line(input);
     boolean isNumber = input instanceof Number || line.equals(SessionInputs.ABSENT);
     if ((adds && !isNumber) || (isExtreme(value) && !isNumber && !line.startsWith("\""))) {
@@ -160,6 +153,19 @@ final class SessionValues {
                   line));
     }
     return line;
+  }
+
+  /** Returns an input whose JSON is the same for equal values. */
+  private static Object typed(SessionValue value, Object result) {
+    ValueType type = value.input().orElseThrow();
+    return switch (value.function()) {
+      case SUM, AVG -> Values.asNumber(result, ValueType.UNKNOWN);
+      case MIN, MAX -> Values.asNumber(result, type);
+      case DISTINCT ->
+          Values.canonical(type.kind().isNumber() ? Values.asNumber(result, type) : result, type);
+      case TOP -> Values.canonical(result, type);
+      case LAST, COUNT -> result;
+    };
   }
 
   private String checked(SessionValue value, String line, String id) {

@@ -2,8 +2,11 @@ package io.byssus.signals.topology;
 
 import io.byssus.signals.events.EventPlugins;
 import io.byssus.signals.spec.EventSpec;
+import io.byssus.signals.spec.SpecTypes;
+import io.byssus.tables.types.StoredTypes;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * What a topology reads and writes.
@@ -39,6 +42,12 @@ public record SignalPlan(
       String deadLetters,
       EventPlugins plugins) {
     this(spec, events, histories, tables, deadLetters, plugins, Retraction.NONE);
+  }
+
+  /** This plan with the types of its generation; see {@link SpecTypes#apply}. */
+  public SignalPlan with(Optional<StoredTypes> types) {
+    return new SignalPlan(
+        SpecTypes.apply(spec, types), events, histories, tables, deadLetters, plugins, retraction);
   }
 
   /** This plan with another retraction. */

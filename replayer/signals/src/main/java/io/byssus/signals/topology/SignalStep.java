@@ -21,7 +21,7 @@ final class SignalStep extends ReadStep {
       Environment environment,
       EventCounts counts) {
     super(source, plan, environment, counts);
-    this.value = new SignalValue(spec);
+    this.value = new SignalValue(spec, source);
     this.results = new ResultFormat(plan);
     this.environment = environment;
   }

@@ -3,7 +3,9 @@ package io.byssus.signals.topology;
 import io.byssus.expressions.CelExpression;
 import io.byssus.expressions.JsonValues;
 import io.byssus.model.Limits;
+import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.SignalSpec;
+import io.byssus.signals.spec.SourceExpression;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
@@ -11,8 +13,8 @@ import java.util.Map;
 final class SignalValue {
   private final CelExpression value;
 
-  SignalValue(SignalSpec spec) {
-    this.value = new CelExpression(spec.value());
+  SignalValue(SignalSpec spec, EventSource source) {
+    this.value = SourceExpression.value(spec.value(), source).compiled();
   }
 
   /**

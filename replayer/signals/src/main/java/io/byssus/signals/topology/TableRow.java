@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.protobuf.ByteString;
 import io.byssus.expressions.JsonValues;
 import io.byssus.model.Limits;
+import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.TableSource;
 import io.byssus.signals.spec.TableSource.Mode;
 import io.byssus.sinks.tracking.TrackedChange;
@@ -24,12 +25,14 @@ import org.apache.kafka.streams.processor.api.Record;
 /**
  * A row of a table as an event, before the definition's expressions are evaluated.
  *
- * @param fields the value of the variable {@code event}
+ * @param fields the value of the variable {@code event}, before its values get their types
+ * @param key the row's key
  * @param id the event's id if the definition sets none
  * @param timeMs the commit time; empty if the expression {@code time} applies
  * @param writtenMs when a row that no longer exists was last written; else {@link Long#MAX_VALUE}
  */
-record TableRow(Map<String, Object> fields, String id, OptionalLong timeMs, long writtenMs) {
+record TableRow(
+    Map<String, Object> fields, RowKey key, String id, OptionalLong timeMs, long writtenMs) {
   /** The header with which a {@link RowStep} passes on a record that it cannot read. */
   static final String UNREADABLE = "unreadable";
 
@@ -64,9 +67,10 @@ record TableRow(Map<String, Object> fields, String id, OptionalLong timeMs, long
    * @param record of the table's topic in the mode {@code ROWS}, and otherwise of a {@link RowStep}
    * @throws IllegalArgumentException if it cannot be read
    */
-  static Optional<TableRow> read(TableSource table, Record<byte[], byte[]> record) {
+  static Optional<TableRow> read(EventSource source, Record<byte[], byte[]> record) {
+    TableSource table = source.table().orElseThrow();
     if (table.mode() == Mode.ROWS) {
-      return ControlRecords.isKey(record.key()) ? Optional.empty() : stored(table, record);
+      return ControlRecords.isKey(record.key()) ? Optional.empty() : stored(source, record);
     }
     Header problem = record.headers().lastHeader(UNREADABLE);
     if (problem != null) {
@@ -74,13 +78,13 @@ record TableRow(Map<String, Object> fields, String id, OptionalLong timeMs, long
     }
     Map<String, Object> change = JsonValues.readObject(record.value());
     boolean deleted = table.mode() == Mode.CHANGES && !change.containsKey(AFTER);
-    return changed(table, record.key(), change, deleted ? BEFORE : AFTER);
+    return changed(source, record.key(), change, deleted ? BEFORE : AFTER);
   }
 
   /** The version that a record of a {@link RowStep} ends; throws as {@link #read} does. */
-  static Optional<TableRow> ended(TableSource table, Record<byte[], byte[]> record) {
+  static Optional<TableRow> ended(EventSource source, Record<byte[], byte[]> record) {
     return record.headers().lastHeader(UNREADABLE) == null
-        ? changed(table, record.key(), JsonValues.readObject(record.value()), BEFORE)
+        ? changed(source, record.key(), JsonValues.readObject(record.value()), BEFORE)
         : Optional.empty();
   }
 
@@ -99,25 +103,27 @@ record TableRow(Map<String, Object> fields, String id, OptionalLong timeMs, long
         : Optional.empty();
   }
 
-  private static Optional<TableRow> stored(TableSource table, Record<byte[], byte[]> record) {
+  private static Optional<TableRow> stored(EventSource source, Record<byte[], byte[]> record) {
     RowKey key = key(record.key());
     return json(TableRecordReader.read(record.key(), record.value()))
         .map(
             json ->
                 new TableRow(
-                    fields(table, key, json.toByteArray()),
+                    fields(source, key, json.toByteArray()),
+                    key,
                     id(key),
                     OptionalLong.empty(),
                     Long.MAX_VALUE));
   }
 
   private static Optional<TableRow> changed(
-      TableSource table, byte[] kafkaKey, Map<String, Object> change, String which) {
+      EventSource source, byte[] kafkaKey, Map<String, Object> change, String which) {
     if (!(change.get(which) instanceof String json)) {
       return Optional.empty();
     }
+    TableSource table = source.table().orElseThrow();
     RowKey key = key(kafkaKey);
-    Map<String, Object> fields = fields(table, key, json.getBytes(UTF_8));
+    Map<String, Object> fields = fields(source, key, json.getBytes(UTF_8));
     String id = id(key);
     if (table.mode() == Mode.CHANGES) {
       fields.put("_change", change.get(CHANGE));
@@ -130,20 +136,21 @@ record TableRow(Map<String, Object> fields, String id, OptionalLong timeMs, long
     return Optional.of(
         new TableRow(
             fields,
+            key,
             id,
             OptionalLong.of((Long) change.get(TIME)),
             gone ? (Long) change.get(BEFORE_TIME) : Long.MAX_VALUE));
   }
 
-  private static Map<String, Object> fields(TableSource table, RowKey key, byte[] json) {
-    Map<String, Object> fields = JsonValues.readObject(json);
+  private static Map<String, Object> fields(EventSource source, RowKey key, byte[] json) {
+    Map<String, Object> fields = source.parse(json);
     if (fields.containsKey(TableRecord.TooLarge.FIELD)) {
       throw new IllegalArgumentException(
           ("the row has %s bytes; the limit is %d. Remove large columns from the table, for"
                   + " example with 'leaveOutColumns'")
               .formatted(fields.get("bytes"), Limits.MAX_VALUE_BYTES));
     }
-    if (table.input().isDerived()) {
+    if (source.input().orElseThrow().isDerived()) {
       fields.put(PARTITION_KEY, RowKey.firstColumn(key.partitionKey()));
       fields.put(SORT_KEY, key.sortKey());
     }

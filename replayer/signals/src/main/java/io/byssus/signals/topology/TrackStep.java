@@ -171,7 +171,7 @@ final class TrackStep extends ReadStep {
 
   private void send(KeyedClaim claim, long timestampMs) {
     var value = new Outgoing(KeepStep.ONWARD, claim.key(), claim.claim().toBytes());
-    context.forward(new Record<>(claim.key().getBytes(UTF_8), value, timestampMs));
+    context.forward(new Record<>(claim.key().getBytes(UTF_8), value, timestampMs, onwardHeaders()));
   }
 
   private void scheduleWork() {

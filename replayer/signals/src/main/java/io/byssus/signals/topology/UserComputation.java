@@ -130,8 +130,13 @@ record UserComputation(List<Input> inputs, Rules rules) {
   }
 
   private static UserComputation signals(SignalSpec spec, Rules rules) {
-    SignalValue value = new SignalValue(spec);
-    return of(spec, source -> event -> kept(event, 0, value.json(event.variables())), rules);
+    return of(
+        spec,
+        source -> {
+          SignalValue value = new SignalValue(spec, source);
+          return event -> kept(event, 0, value.json(event.variables()));
+        },
+        rules);
   }
 
   private static UserComputation join(
@@ -139,13 +144,15 @@ record UserComputation(List<Input> inputs, Rules rules) {
     Input joined =
         new Input(join.source(), event -> kept(event, JoinRules.JOINED, joinValue(event)));
     return new UserComputation(
-        Stream.concat(inputs(spec, source -> joining(join, source)).stream(), Stream.of(joined))
+        Stream.concat(
+                inputs(spec, source -> joining(spec, join, source)).stream(), Stream.of(joined))
             .toList(),
         new JoinRules(spec, SignalValue::toJson, forgottenMs));
   }
 
-  private static Keeper joining(SignalJoin join, EventSource source) {
-    KeyReader to = new KeyReader(join.to(), join.to(), source);
+  private static Keeper joining(SignalSpec spec, SignalJoin join, EventSource source) {
+    KeyReader to =
+        new KeyReader(join.to(), join.to(), source, Optional.of(KeyReader.joinKeyType(spec)));
     return event ->
         to.read(event.variables())
             // No joined event has the empty key, so a NULL key matches nothing.

@@ -6,6 +6,7 @@ import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import io.byssus.signals.spec.SignalKey;
 import io.byssus.signals.state.Claim;
+import io.byssus.signals.state.Commit;
 import io.byssus.signals.state.KeptEvent;
 import io.byssus.signals.state.PartitionState;
 import io.byssus.signals.state.Step;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.streams.processor.Cancellable;
 import org.apache.kafka.streams.processor.PunctuationType;
@@ -118,10 +120,12 @@ final class UserStep implements Processor<byte[], byte[], byte[], Outgoing> {
     }
     ByteBuffer value = ByteBuffer.wrap(record.value());
     KeptEvent event = KeptEvent.read(value);
+    Header header = record.headers().lastHeader(ReadStep.COMMIT);
+    Commit commit = header == null ? null : Commit.read(header.value());
     if (value.hasRemaining()) {
-      state.claim(record.key(), Claim.read(event, value), record.timestamp());
+      state.claim(record.key(), Claim.read(event, value), record.timestamp(), commit);
     } else {
-      state.add(record.key(), event, record.timestamp());
+      state.add(record.key(), event, record.timestamp(), commit);
     }
     scheduleWork(MIN_WAKE_MILLIS);
   }

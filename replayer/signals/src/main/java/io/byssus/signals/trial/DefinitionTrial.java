@@ -10,6 +10,7 @@ import io.byssus.signals.spec.IdOrder;
 import io.byssus.signals.spec.SegmentSpec;
 import io.byssus.signals.spec.SignalKey;
 import io.byssus.signals.spec.SignalSpec;
+import io.byssus.signals.spec.SpecTypes;
 import io.byssus.signals.spec.TableSource;
 import io.byssus.signals.topology.Retraction;
 import io.byssus.signals.topology.SignalPlan;
@@ -18,6 +19,8 @@ import io.byssus.signals.topology.TopologyTrial.Change;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.TableRecord;
+import io.byssus.tables.types.StoredTypes;
+import io.byssus.tables.types.TableType;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -49,6 +52,9 @@ public final class DefinitionTrial {
 
   /** What each definition has sent, by the name of its topic. */
   private final Map<String, List<Change>> sent = new HashMap<>();
+
+  /** The types of the results of the definitions that have run. Samples have no types. */
+  private final Map<String, TableType> types = new HashMap<>();
 
   /** The names of the signals that have run and that set keepLast. */
   private final Set<String> evicting = new HashSet<>();
@@ -93,7 +99,12 @@ public final class DefinitionTrial {
     Map<String, String> samples = new HashMap<>();
     sampled(spec).forEach(source -> samples.put(source, source + ".samples"));
     Retraction retraction = Retraction.of(spec, evicting::contains);
-    var plan = new SignalPlan(spec, sources, samples, tables, "dead-letters", plugins, retraction);
+    StoredTypes own = SpecTypes.derive(spec, types);
+    types.put(
+        StoredTypes.name(TableInput.derived(definition.name())), own.results().withKeyFields());
+    var plan =
+        new SignalPlan(spec, sources, samples, tables, "dead-letters", plugins, retraction)
+            .with(Optional.of(own));
     if (spec instanceof SignalSpec signal && signal.count() > 0) {
       evicting.add(name);
     }

@@ -6,6 +6,7 @@ import io.byssus.signals.spec.SessionValue;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.nio.ByteBuffer;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
@@ -26,8 +27,8 @@ public abstract class Aggregate {
       case COUNT -> new Count();
       case SUM -> new Sum();
       case AVG -> new Average();
-      case MIN -> new Extreme(counts, prefix, false);
-      case MAX -> new Extreme(counts, prefix, true);
+      case MIN -> new Extreme(counts, prefix, false, value.input());
+      case MAX -> new Extreme(counts, prefix, true, value.input());
       case LAST -> new Last(value.most());
       case DISTINCT -> new Distinct(counts, prefix);
       case TOP -> new Top(counts, prefix, value.most(), ranks);
@@ -122,6 +123,9 @@ public abstract class Aggregate {
 
     @Override
     public String json() {
+      if (!sum.isFinite()) {
+        return sum.json();
+      }
       return count.count == 0
           ? "null"
           : sum.sum
@@ -145,38 +149,67 @@ public abstract class Aggregate {
 
   /** Exact, so that the order of the events makes no difference. */
   private static final class Sum extends Aggregate {
+    private static final String NAN = "\"NaN\"";
+
     private BigDecimal sum = BigDecimal.ZERO;
+
+    /** How often each input that is not finite occurs, so that it can be removed again. */
+    private final Map<String, Long> notFinite = new TreeMap<>();
 
     @Override
     public void add(byte[] position, String input, String replaced) {
-      sum = sum.add(new BigDecimal(input));
-      sum = replaced == null ? sum : sum.subtract(new BigDecimal(replaced));
+      change(input, 1);
+      if (replaced != null) {
+        change(replaced, -1);
+      }
     }
 
     @Override
     public byte[] remove(byte[] position, String input) {
-      sum = sum.subtract(new BigDecimal(input));
+      change(input, -1);
       return null;
+    }
+
+    private void change(String input, long count) {
+      if (input.charAt(0) == '"') {
+        notFinite.merge(input, count, (a, b) -> a + b == 0 ? null : a + b);
+      } else {
+        sum = count > 0 ? sum.add(new BigDecimal(input)) : sum.subtract(new BigDecimal(input));
+      }
+    }
+
+    boolean isFinite() {
+      return notFinite.isEmpty();
     }
 
     @Override
     public void merge(Aggregate other) {
       sum = sum.add(((Sum) other).sum);
+      ((Sum) other).notFinite.forEach(this::change);
     }
 
     @Override
     public String json() {
-      return sum.stripTrailingZeros().toPlainString();
+      if (isFinite()) {
+        return sum.stripTrailingZeros().toPlainString();
+      }
+      return notFinite.size() == 1 ? notFinite.keySet().iterator().next() : NAN;
     }
 
     @Override
     public void write(Encoder out) {
-      out.putText(sum.toString());
+      var text = new StringBuilder(sum.toString());
+      notFinite.forEach((input, count) -> text.append(' ').append(input).append(' ').append(count));
+      out.putText(text.toString());
     }
 
     @Override
     public void read(ByteBuffer in) {
-      sum = new BigDecimal(Encoder.getText(in));
+      String[] words = Encoder.getText(in).split(" ", -1);
+      sum = new BigDecimal(words[0]);
+      for (int i = 1; i < words.length; i += 2) {
+        change(words[i], Long.parseLong(words[i + 1]));
+      }
     }
   }
 

@@ -2,36 +2,46 @@ package io.byssus.signals.values;
 
 import io.byssus.replayer.streams.Keys;
 import io.byssus.signals.spec.AggregateSpec;
-import io.byssus.signals.spec.IdOrder;
+import io.byssus.signals.spec.SessionValue;
 import io.byssus.signals.spec.SignalKey;
 import io.byssus.signals.values.Totals.Predecessors;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Queue;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * Computes one key's values as of several times, in one pass over its stored items. A window at T
- * is [T - size, T). It holds an item in memory only if that leaves a window before the last time.
+ * is [T - size, T). It holds an item in memory only if that enters or leaves a window at a later
+ * one of the times.
  */
 public final class Fold {
   private final AggregateSpec spec;
-  private final List<Long> timesMs;
-  private final List<Totals> totals = new ArrayList<>();
-  private final List<Queue<Item>> leaving = new ArrayList<>();
+  private final long[] timesMs;
+  private final List<Window> windows = new ArrayList<>();
   private final List<String> results = new ArrayList<>();
 
-  @SuppressWarnings("ArrayRecordComponent") // Items are never compared.
-  private record Item(long timeMs, byte[] position, SessionInputs inputs) {}
+  /** Whether an item can leave before older ones, which a list of the newest then needs again. */
+  private final boolean needsPredecessors;
 
-  /** A fold for at least one time, in ascending order. */
+  /** A fold of the current items, for at least one time, in ascending order. */
   public Fold(AggregateSpec spec, List<Long> timesMs) {
+    this(spec, timesMs, false);
+  }
+
+  Fold(AggregateSpec spec, List<Long> timesMs, boolean hasVersions) {
     this.spec = spec;
-    this.timesMs = List.copyOf(timesMs);
+    this.timesMs = timesMs.stream().mapToLong(Long::longValue).toArray();
+    this.needsPredecessors =
+        hasVersions
+            && spec.values().stream()
+                .anyMatch(value -> value.function() == SessionValue.Aggregate.LAST);
     Counts counts = new MemoryCounts();
-    for (int w = 0; w < spec.suffixes().size(); w++) {
-      totals.add(new Totals(spec.values(), counts, w, spec.suffixes().size()));
-      leaving.add(new ArrayDeque<>());
+    for (int w = 0; w < spec.windows().size(); w++) {
+      windows.add(new Window(new Totals(spec, counts, w), spec.windows().get(w).sizeMs()));
     }
   }
 
@@ -42,57 +52,111 @@ public final class Fold {
 
   /** The sort key from which items are needed. */
   public String from() {
-    return SignalKey.time(timesMs.get(0) - spec.longestMs());
+    return SignalKey.time(spec.isOverTable() ? 0 : timesMs[0] - spec.longestMs());
   }
 
   /** The sort key from which items are no longer needed. */
   public String to() {
-    return SignalKey.time(lastMs());
+    return SignalKey.time(spec.isOverTable() ? 1 : timesMs[timesMs.length - 1]);
   }
 
-  /** Adds a record of the items' namespace. Call it in the order of the sort keys. */
+  /** Adds a current item, whatever its commit time. Call it in the order of the sort keys. */
   public void add(String sortKey, byte[] value) {
-    long timeMs = SignalKey.timeMs(sortKey);
-    while (results.size() < timesMs.size() && timesMs.get(results.size()) <= timeMs) {
+    add(ItemVersion.read(sortKey, value).during(ItemVersion.ALWAYS, ItemVersion.CURRENT));
+  }
+
+  /** Adds a version. Call it in the order of the events' times. */
+  void add(ItemVersion item) {
+    for (int end = firstAfter(item.timeMs()); results.size() < end; ) {
       finishNext();
     }
-    if (results.size() == timesMs.size()) {
-      return;
-    }
-    byte[] position = Keys.concat(Keys.of(timeMs), IdOrder.key(SignalKey.id(sortKey)));
-    Item item = new Item(timeMs, position, SessionInputs.fromJson(value));
-    for (int w = 0; w < spec.over().size(); w++) {
-      long sizeMs = spec.over().get(w).sizeMs();
-      if (timeMs >= timesMs.get(results.size()) - sizeMs) {
-        totals.get(w).replace(position, null, item.inputs(), Predecessors.NONE);
-        if (timeMs < lastMs() - sizeMs) {
-          leaving.get(w).add(item);
-        }
+    int enters = Math.max(results.size(), firstAfter(item.sinceMs()));
+    for (Window window : windows) {
+      int leaves = firstAfter(Math.min(item.timeMs() + window.sizeMs, item.untilMs()));
+      if (enters < leaves) {
+        window.schedule(item, enters, leaves);
       }
     }
   }
 
+  /** The index of the first time that is after a time; the number of times if there is none. */
+  int firstAfter(long timeMs) {
+    int low = 0;
+    for (int high = timesMs.length; low < high; ) {
+      int middle = (low + high) >>> 1;
+      if (timesMs[middle] > timeMs) {
+        high = middle;
+      } else {
+        low = middle + 1;
+      }
+    }
+    return low;
+  }
+
   /** A JSON object for each time. */
   public List<String> finish() {
-    while (results.size() < timesMs.size()) {
+    while (results.size() < timesMs.length) {
       finishNext();
     }
     return results;
   }
 
   private void finishNext() {
-    for (int w = 0; w < spec.over().size(); w++) {
-      long startMs = timesMs.get(results.size()) - spec.over().get(w).sizeMs();
-      Queue<Item> items = leaving.get(w);
-      while (!items.isEmpty() && items.peek().timeMs() < startMs) {
-        Item item = items.remove();
-        totals.get(w).replace(item.position(), item.inputs(), null, Predecessors.NONE);
-      }
-    }
-    results.add(Totals.json(totals, spec.suffixes()));
+    results.add(Totals.json(windows.stream().map(window -> window.totals).toList()));
+    windows.forEach(window -> window.advance(results.size()));
   }
 
-  private long lastMs() {
-    return timesMs.get(timesMs.size() - 1);
+  /** The totals at the next time, and the changes at later times by their index. */
+  private final class Window {
+    private final Totals totals;
+    private final long sizeMs;
+    private final Map<Integer, List<ItemVersion>> entering = new HashMap<>();
+    private final Map<Integer, List<ItemVersion>> leaving = new HashMap<>();
+    private final NavigableMap<byte[], SessionInputs> present = new TreeMap<>(Keys.ORDER);
+
+    Window(Totals totals, long sizeMs) {
+      this.totals = totals;
+      this.sizeMs = sizeMs;
+    }
+
+    void schedule(ItemVersion item, int enters, int leaves) {
+      if (enters == results.size()) {
+        enter(item);
+      } else {
+        entering.computeIfAbsent(enters, none -> new ArrayList<>()).add(item);
+      }
+      if (leaves < timesMs.length) {
+        leaving.computeIfAbsent(leaves, none -> new ArrayList<>()).add(item);
+      }
+    }
+
+    /** Versions leave first, because their successors have the same positions. */
+    void advance(int index) {
+      Optional.ofNullable(leaving.remove(index)).ifPresent(items -> items.forEach(this::leave));
+      Optional.ofNullable(entering.remove(index)).ifPresent(items -> items.forEach(this::enter));
+    }
+
+    private void enter(ItemVersion item) {
+      byte[] position = item.position();
+      if (needsPredecessors) {
+        present.put(position, item.inputs());
+      }
+      totals.replace(position, null, item.inputs(), Predecessors.NONE);
+    }
+
+    private void leave(ItemVersion item) {
+      byte[] position = item.position();
+      present.remove(position);
+      totals.replace(position, item.inputs(), null, this::newestBefore);
+    }
+
+    private Map.Entry<byte[], String> newestBefore(int value, byte[] position) {
+      for (var item : present.headMap(position, false).descendingMap().entrySet()) {
+        if (item.getValue().get(value) != null) {
+          return Map.entry(item.getKey(), item.getValue().get(value));
+        }
+      }
+      return null;
+    }
   }
 }

@@ -6,7 +6,6 @@ import io.byssus.expressions.JsonNumbers;
 import io.byssus.expressions.JsonValues;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
@@ -21,7 +20,7 @@ public final class SessionInputs {
   public static final String WHOLE = "";
 
   private static final String SEPARATOR = "\n";
-  private static final String INPUTS = "inputs";
+
   private static final String PROBLEM = "!";
 
   private final List<String> lines;
@@ -39,15 +38,8 @@ public final class SessionInputs {
     return parse(new String(stored, UTF_8));
   }
 
-  /** Reads the result of {@link #toJson}. */
-  public static SessionInputs fromJson(byte[] json) {
-    List<?> lines = (List<?>) JsonValues.readObject(json).get(INPUTS);
-    return new SessionInputs(lines.stream().map(String.class::cast).toList());
-  }
-
-  /** The value of an Aggregate's item. The lines are strings, so that no number loses a digit. */
-  public String toJson() {
-    return new String(JsonValues.write(Map.of(INPUTS, lines)), UTF_8);
+  List<String> lines() {
+    return lines;
   }
 
   /** The line of an input. Equal numbers have equal lines, whatever their types. */

@@ -1,6 +1,7 @@
 package io.byssus.signals.values;
 
 import io.byssus.replayer.streams.Encoder;
+import io.byssus.signals.spec.AggregateSpec;
 import io.byssus.signals.spec.SessionValue;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -12,6 +13,11 @@ import java.util.Objects;
 public final class Totals {
   private final List<SessionValue> values;
   private final List<Aggregate> aggregates = new ArrayList<>();
+
+  /** For each aggregate, the index of its value. */
+  private final List<Integer> indexes = new ArrayList<>();
+
+  private final String suffix;
   private long count;
 
   /** Finds the input that takes the place of one that was removed from a list of the newest. */
@@ -27,17 +33,24 @@ public final class Totals {
   /**
    * The totals of no items.
    *
-   * @param window its index among the {@code windows} that share {@code counts}
+   * @param window its index among the spec's windows, which share {@code counts}
    */
-  public Totals(List<SessionValue> values, Counts counts, int window, int windows) {
-    this.values = values;
+  public Totals(AggregateSpec spec, Counts counts, int window) {
+    this.values = spec.values();
+    int windows = spec.windows().size();
+    AggregateSpec.Window own = spec.windows().get(window);
+    this.suffix = own.suffix();
     for (int i = 0; i < values.size(); i++) {
+      if (!values.get(i).isIn(own.name())) {
+        continue;
+      }
+      indexes.add(i);
       // The other functions scan their counts, and would pass those of longer windows.
       boolean shares = values.get(i).function() == SessionValue.Aggregate.DISTINCT;
       byte[] prefix = {(byte) (shares ? 0 : window), (byte) i, 0};
       byte[] ranks = {(byte) window, (byte) i, 1};
-      Counts own = shares ? new WindowCounts(counts, window, windows) : counts;
-      aggregates.add(Aggregate.of(values.get(i), own, prefix, ranks));
+      Counts used = shares ? new WindowCounts(counts, window, windows) : counts;
+      aggregates.add(Aggregate.of(values.get(i), used, prefix, ranks));
     }
   }
 
@@ -50,13 +63,14 @@ public final class Totals {
   public void replace(
       byte[] position, SessionInputs before, SessionInputs after, Predecessors predecessors) {
     count += (after == null ? 0 : 1) - (before == null ? 0 : 1);
-    for (int i = 0; i < aggregates.size(); i++) {
+    for (int n = 0; n < aggregates.size(); n++) {
+      int i = indexes.get(n);
       String removed = before == null ? null : before.get(i);
       String added = after == null ? null : after.get(i);
       if (Objects.equals(removed, added)) {
         continue;
       }
-      Aggregate aggregate = aggregates.get(i);
+      Aggregate aggregate = aggregates.get(n);
       if (added != null) {
         aggregate.add(position, added, removed);
         continue;
@@ -70,15 +84,18 @@ public final class Totals {
   }
 
   /** The JSON object with the fields of all windows, whose names end with their suffixes. */
-  public static String json(List<Totals> windows, List<String> suffixes) {
+  public static String json(List<Totals> windows) {
     var json = new StringBuilder();
     for (int w = 0; w < windows.size(); w++) {
       Totals totals = windows.get(w);
-      String suffix = suffixes.get(w);
+      String suffix = totals.suffix;
       json.append(w == 0 ? "{\"count" : ",\"count").append(suffix).append("\":");
       json.append(totals.count);
-      for (int i = 0; i < totals.values.size(); i++) {
-        json.append(",\"").append(totals.values.get(i).name()).append(suffix).append("\":");
+      for (int i = 0; i < totals.aggregates.size(); i++) {
+        json.append(",\"")
+            .append(totals.values.get(totals.indexes.get(i)).name())
+            .append(suffix)
+            .append("\":");
         json.append(totals.aggregates.get(i).json());
       }
     }

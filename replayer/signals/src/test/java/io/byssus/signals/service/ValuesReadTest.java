@@ -7,6 +7,7 @@ import io.byssus.definitions.yaml.Definitions;
 import io.byssus.signals.spec.AggregateSpec;
 import io.byssus.signals.spec.SignalKey;
 import io.byssus.signals.values.AggregateRow;
+import io.byssus.signals.values.ItemVersion;
 import io.byssus.signals.values.SessionInputs;
 import io.byssus.tables.TableRecordReader;
 import java.util.List;
@@ -29,7 +30,7 @@ final class ValuesReadTest {
 
   /** One event in each millisecond from 0 on. */
   private void store(String key, int events) {
-    String item = new SessionInputs(List.of("")).toJson();
+    String item = ItemVersion.ofEvent(0, "", new SessionInputs(List.of(""))).toJson();
     for (int n = 0; n < events; n++) {
       put(1, SignalKey.of(key, n, ""), item);
     }

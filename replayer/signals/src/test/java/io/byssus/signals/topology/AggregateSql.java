@@ -90,7 +90,7 @@ final class AggregateSql implements AutoCloseable {
   void verify(AggregateSpec spec) throws SQLException {
     List<String> probes = new ArrayList<>();
     for (Observation one : observations) {
-      for (int w = 0; w < spec.suffixes().size(); w++) {
+      for (int w = 0; w < spec.windows().size(); w++) {
         long sizeMs = spec.isOverTable() ? one.timeMs() : spec.over().get(w).sizeMs();
         probes.add(
             "(%d, %s, %d, %d, %d)"
@@ -122,7 +122,7 @@ final class AggregateSql implements AutoCloseable {
   private static Map<String, Object> expected(AggregateSpec spec, ResultSet rows)
       throws SQLException {
     Map<String, Object> expected = new HashMap<>();
-    for (String suffix : spec.suffixes()) {
+    for (String suffix : spec.windows().stream().map(AggregateSpec.Window::suffix).toList()) {
       rows.next();
       BigDecimal count = rows.getBigDecimal(2);
       // DuckDB's avg is a double.

@@ -101,7 +101,7 @@ final class BusyKeysTest {
       run.add("{\"listing\":7,\"price\":0.5,\"time\":%d}".formatted(BEGIN));
       run.reach(BEGIN);
       assertEquals(
-          List.of("{\"value\":[5001,1.25025005E7,5000]}", "{\"value\":[2,3,2]}"),
+          List.of("{\"value\":[5001,12502500.5,5000]}", "{\"value\":[2,3,2]}"),
           List.copyOf(run.rows().values()));
       assertEquals(List.of(), run.problems());
     }

@@ -215,7 +215,8 @@ final class AggregateTrialTest {
           topic: t, over: [99999d] | more than 36500 days
           from: shop, table: a.b | by: missing
           from: shop, table: a.b, by: row.k, time: row.t | only allowed with 'over'
-          from: shop, table: a.b, by: row.k, keepFor: 1d | only allowed with 'over'
+          from: shop, table: a.b, by: row.k, values: [{name: n, compute: count, of: row.k, over: [1d]}] | needs 'over' and 'time'
+          topic: t, over: [1d, all], values: [{name: count_1d, compute: count, of: event.k}] | two results would be named count_1d
           from: View/v, values: [{name: until, compute: max, of: row.t}] | 'until' is already used
           """)
   void mistakesAreNamed(String spec, String problem) {

@@ -17,7 +17,7 @@ import java.io.IOException;
  * @param server the {@code server_id} of the server whose binlog has that position; 0 otherwise
  * @param logged whether the time is a commit's. A delete without the old row may be a snapshot's
  */
-record Envelope(
+public record Envelope(
     boolean snapshot,
     long timeMs,
     String schemaDigest,
@@ -27,7 +27,7 @@ record Envelope(
   private static final JsonFactory JSON = new JsonFactory();
 
   /** Reads a value that {@code TableRecordReader} has accepted, or a tombstone. */
-  static Envelope read(byte[] value, long timestampMs) {
+  public static Envelope read(byte[] value, long timestampMs) {
     boolean snapshot = false;
     long timeMs = timestampMs;
     String schemaDigest = "";

@@ -39,7 +39,7 @@ public final class MissedDeletions {
   private static final Logger log = LoggerFactory.getLogger(MissedDeletions.class);
 
   /** Kafka does not compact records younger than this. */
-  static final Duration COMPACTION_LAG = Duration.ofDays(7);
+  public static final Duration COMPACTION_LAG = Duration.ofDays(7);
 
   private final KafkaClients kafka;
   private final ChangeTopics topics;

@@ -13,6 +13,9 @@ public interface TrackerFormat extends RowProjection {
   @SuppressWarnings("ArrayRecordComponent") // Kafka's own form; it is only passed on.
   record Encoded(byte[] key, byte[] value) {}
 
+  /** Called before the tracker starts. If it throws, it is called again after a back-off. */
+  default void prepare() {}
+
   /** The record for a change. It goes to the partition of the row's partition key. */
   Encoded changed(TrackedChange change);
 

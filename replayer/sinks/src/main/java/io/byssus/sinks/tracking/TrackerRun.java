@@ -59,6 +59,7 @@ public final class TrackerRun implements StreamsLoop.Application, AutoCloseable 
       throw new UnknownTopicOrPartitionException(
           "there is no topic " + plan.input() + "; processing starts once it exists");
     }
+    plan.format().prepare();
     topics.create(plan.output(), plan.partitions().orElse(partitions), plan.settings());
     if (plan.format().publishesDueTimes()) {
       topics.create(List.of(DueTimes.spec(plan.application())));

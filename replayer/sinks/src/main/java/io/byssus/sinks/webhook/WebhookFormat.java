@@ -11,9 +11,11 @@ import io.byssus.sinks.tracking.TrackedChange;
 import io.byssus.sinks.tracking.TrackerFormat;
 import io.byssus.sinks.tracking.TrackerStep;
 import io.byssus.tables.TableRecord;
+import io.byssus.tables.types.TableType;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /**
@@ -30,7 +32,10 @@ final class WebhookFormat implements TrackerFormat {
           Change.Type.TOO_LARGE,
           Change.Type.UNREADABLE);
 
-  private final Optional<ExpressionTree> template;
+  private final Map<String, Object> expressions;
+  private final Supplier<Optional<TableType>> types;
+  private volatile Optional<TableType> type = Optional.empty();
+  private volatile Optional<ExpressionTree> template = Optional.empty();
   private final boolean dropsUntil;
   private volatile String problem = "";
 
@@ -38,17 +43,26 @@ final class WebhookFormat implements TrackerFormat {
    * Compiles the expressions.
    *
    * @param dropsUntil whether the default body omits {@code until}, which every renewal changes
+   * @param types returns the type of the rows; empty in a generation without types
    */
-  WebhookFormat(Map<String, Object> body, boolean dropsUntil) {
-    this.template =
-        body.isEmpty()
-            ? Optional.empty()
-            : Optional.of(new ExpressionTree(body, WebhookFormat::compile));
+  WebhookFormat(Map<String, Object> body, boolean dropsUntil, Supplier<Optional<TableType>> types) {
+    this.expressions = body;
     this.dropsUntil = dropsUntil;
+    this.types = types;
   }
 
-  private static CelExpression compile(String text) {
-    return new CelExpression(text, List.of(WebhookSpec.ROW)).overUntypedColumns(false);
+  @Override
+  public void prepare() {
+    if (!expressions.isEmpty()) {
+      type = types.get();
+      template = Optional.of(new ExpressionTree(expressions, this::compile));
+    }
+  }
+
+  private CelExpression compile(String text) {
+    var expression = new CelExpression(text, List.of(WebhookSpec.ROW));
+    return type.map(known -> expression.overColumns(false, Map.of(WebhookSpec.ROW, known.row())))
+        .orElseGet(() -> expression.overUntypedColumns(false));
   }
 
   /** The last failure of an expression; empty if there was none. */
@@ -74,7 +88,9 @@ final class WebhookFormat implements TrackerFormat {
     if (template.isEmpty() && !dropsUntil) {
       return row;
     }
-    Map<String, Object> fields = JsonValues.readObject(row.toByteArray());
+    byte[] json = row.toByteArray();
+    Map<String, Object> fields =
+        type.isPresent() ? type.get().read(json) : JsonValues.readObject(json);
     if (template.isEmpty()) {
       fields.remove("until");
     }

@@ -24,6 +24,7 @@ import io.byssus.sinks.tracking.TrackerRun;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.TopicClock.Stage;
+import io.byssus.tables.types.TypeAgreement;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -51,6 +52,7 @@ public final class WebhookRun implements GenerationRun {
   private final WebhookNames names;
   private final String input;
   private final ReplayerContext context;
+  private final TypeAgreement types;
   private final WebhookFormat format;
   private final WebhookSecrets secrets;
   private final WebhookMeters meters;
@@ -76,7 +78,12 @@ public final class WebhookRun implements GenerationRun {
     this.input = names.input(sink, generation.inputs());
     this.context = context;
     this.state = generation.state();
-    this.format = new WebhookFormat(spec.body(), sink.from().kind().equals(TableInput.SEGMENT));
+    this.types = new TypeAgreement(generation, context);
+    this.format =
+        new WebhookFormat(
+            spec.body(),
+            sink.from().kind().equals(TableInput.SEGMENT),
+            () -> types.agreeOnInput(sink.inputTables().get(0)));
     this.secrets = new WebhookSecrets(spec, context.secrets());
     this.loop =
         ServiceLoop.named(names.application(number))
@@ -307,6 +314,7 @@ public final class WebhookRun implements GenerationRun {
             .setReady(results.map(ResultSink::ready).orElse(loaded))
             .addParts(tracker.status("rows"))
             .addParts(requests());
+    types.addTo(report);
     results.ifPresent(
         sink -> {
           report.addAllParts(sink.parts());

@@ -12,12 +12,14 @@ import io.byssus.sinks.delivery.Delivery;
 import io.byssus.sinks.tracking.TrackerPlan;
 import io.byssus.sinks.tracking.TrackerStep;
 import io.byssus.tables.ControlRecords;
+import io.byssus.tables.types.TableType;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Properties;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -47,7 +49,7 @@ class WebhookFormatTest {
 
   @Test
   void onlyChangesOfTheBodyAreWritten() {
-    var format = new WebhookFormat(Map.of("n", List.of("row.a + 1", "row.missing")), false);
+    var format = format(Map.of("n", List.of("row.a + 1", "row.missing")), false);
     start(format);
     send(KEY, "{\"op\":\"r\",\"after\":{\"a\":1,\"b\":1}}");
     send(KEY, "{\"op\":\"u\",\"after\":{\"a\":1,\"b\":2}}");
@@ -66,7 +68,7 @@ class WebhookFormatTest {
 
   @Test
   void aSnapshotReportsChangesUnlessItIsTheFirstOrHasAnotherSchema() {
-    start(new WebhookFormat(Map.of(), false));
+    start(format(Map.of(), false));
     snapshot("a", "{'n':1}", "{'n':1}");
     changes();
     snapshot("a", "{'n':1}", "{'n':null}", "{'n':3}");
@@ -101,7 +103,7 @@ class WebhookFormatTest {
             "row.id == 7",
             "'order:' + row.id",
             "row.paid ? 'yes' : 'no'");
-    start(new WebhookFormat(Map.of("n", fields), false));
+    start(format(Map.of("n", fields), false));
     send(KEY, "{\"after\":{\"id\":\"7\",\"price\":\"10.50\",\"amount\":3,\"paid\":1}}");
     assertEquals(
         List.of("CREATED false {\"n\":[\"10.50\",true,\"31.50\",true,\"order:7\",\"yes\"]}"),
@@ -111,7 +113,7 @@ class WebhookFormatTest {
   @Test
   void aBodyAddsTwoDecimalColumns() {
     var fields = List.of("row.id", "row.net > 100", "row.net + row.tax", "row.on ? row.id + 1 : 0");
-    start(new WebhookFormat(Map.of("n", fields), false));
+    start(format(Map.of("n", fields), false));
     send(
         KEY, "{'op':'u','after':{'id':'7','net':'150.50','tax':'9.00','on':1}}".replace('\'', '"'));
     assertEquals(List.of("CREATED false {\"n\":[\"7\",true,\"159.50\",\"8\"]}"), changes());
@@ -119,7 +121,7 @@ class WebhookFormatTest {
 
   @Test
   void theRenewalOfAMembershipIsNoChange() {
-    start(new WebhookFormat(Map.of(), true));
+    start(format(Map.of(), true));
     send(KEY, "{\"op\":\"u\",\"after\":{\"since\":1,\"until\":2}}");
     send(KEY, "{\"op\":\"u\",\"after\":{\"since\":1,\"until\":3}}");
     assertEquals(List.of("CREATED false {\"since\":1}"), changes());
@@ -127,7 +129,7 @@ class WebhookFormatTest {
 
   @Test
   void theDueTimeHoldsAClockBackUntilSweepsAndExpiriesAreWritten() {
-    start(new WebhookFormat(Map.of(), false));
+    start(format(Map.of(), false));
     driver.advanceWallClockTime(Duration.ofSeconds(1));
     send(KEY, "{\"op\":\"u\",\"expires_ms\":5000,\"after\":{}}");
     assertEquals(5_000, lastDueMs());
@@ -159,7 +161,7 @@ class WebhookFormatTest {
 
   @Test
   void anOldChangeKeepsItsTimeInARecordThatKafkaDoesNotCompactYet() {
-    start(new WebhookFormat(Map.of(), false));
+    start(format(Map.of(), false));
     Duration now = Duration.ofDays(30);
     driver.advanceWallClockTime(now);
     send(KEY, "{\"source\":{\"ts_ms\":7},\"after\":{}}");
@@ -225,5 +227,11 @@ class WebhookFormatTest {
   private long lastDueMs() {
     List<Long> all = dueTimes();
     return all.get(all.size() - 1);
+  }
+
+  private static WebhookFormat format(Map<String, Object> body, boolean dropsUntil) {
+    var format = new WebhookFormat(body, dropsUntil, () -> Optional.of(TableType.UNKNOWN));
+    format.prepare();
+    return format;
   }
 }

@@ -14,8 +14,9 @@ import java.util.Set;
  * @param kind what the values mean
  * @param shape the JSON type of the values; {@link ValueShape#ANY} if expressions are not checked
  * @param operand the type of the values in expressions that compute with quoted numbers
+ * @param scale the number of places of a {@link Kind#DECIMAL}; otherwise 0
  */
-public record ColumnType(String name, Kind kind, ValueShape shape, ValueShape operand) {
+public record ColumnType(String name, Kind kind, ValueShape shape, ValueShape operand, int scale) {
   /** The type of an undeclared field. */
   public static final ColumnType JSON = new ColumnType("a JSON value", Kind.JSON, ValueShape.ANY);
 
@@ -62,7 +63,7 @@ public record ColumnType(String name, Kind kind, ValueShape shape, ValueShape op
 
   /** A type whose operand follows from its kind and its shape. */
   public ColumnType(String name, Kind kind, ValueShape shape) {
-    this(name, kind, shape, operand(kind, shape));
+    this(name, kind, shape, operand(kind, shape), 0);
   }
 
   private static ValueShape operand(Kind kind, ValueShape shape) {
@@ -74,7 +75,7 @@ public record ColumnType(String name, Kind kind, ValueShape shape, ValueShape op
 
   /** Returns this type with another type in expressions. */
   public ColumnType withOperand(ValueShape other) {
-    return new ColumnType(name, kind, shape, other);
+    return new ColumnType(name, kind, shape, other, scale);
   }
 
   /**
@@ -98,7 +99,8 @@ public record ColumnType(String name, Kind kind, ValueShape shape, ValueShape op
           case BINARY -> "binary";
           default -> declared;
         };
-    return new ColumnType(name, kind, shape);
+    return new ColumnType(
+        name, kind, shape, operand(kind, shape), kind == Kind.DECIMAL ? scale : 0);
   }
 
   /** The type after the change source has replaced each value by a string of stars. */

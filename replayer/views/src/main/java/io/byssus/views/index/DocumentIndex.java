@@ -3,7 +3,10 @@ package io.byssus.views.index;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonToken;
+import io.byssus.expressions.ValueType;
 import io.byssus.tables.RowKey;
+import io.byssus.tables.types.TableType;
+import io.byssus.tables.types.Values;
 import io.byssus.views.pipeline.Link;
 import io.byssus.views.pipeline.Reference;
 import io.byssus.views.pipeline.RowId;
@@ -32,18 +35,33 @@ final class DocumentIndex {
 
   private final ViewIndex spec;
   private final Link link;
+  private final ValueType byType;
   private final Optional<List<String>> by;
   private final Optional<List<String>> orderBy;
 
   /**
    * @param number the position in the view's list of indexes
+   * @param documents their type; empty in a generation without types
    */
-  DocumentIndex(int number, ViewIndex spec) {
+  DocumentIndex(int number, ViewIndex spec, Optional<TableType> documents) {
     this.spec = spec;
+    this.byType =
+        spec.by()
+            .flatMap(field -> documents.map(type -> type(type, field)))
+            .orElse(ValueType.UNKNOWN);
     Optional<String> ordered = spec.orderBy().map(Order::field);
-    this.link = new Link(number, IndexPlan.DOCUMENTS, List.of(), List.of(), number + 1, ordered);
+    this.link =
+        new Link(number, IndexPlan.DOCUMENTS, List.of(), List.of(), number + 1, ordered, documents);
     this.by = spec.by().map(ViewIndex::path);
     this.orderBy = ordered.map(ViewIndex::path);
+  }
+
+  static ValueType type(TableType documents, String field) {
+    ValueType type = documents.row();
+    for (String name : ViewIndex.path(field)) {
+      type = type.field(name);
+    }
+    return type;
   }
 
   ViewIndex spec() {
@@ -55,8 +73,8 @@ final class DocumentIndex {
   }
 
   /** The key under which the entries for a text of {@code by} are stored. */
-  static RowKey target(String by) {
-    return new RowKey(by, "");
+  RowKey target(String text) {
+    return new RowKey(Values.key(text, byType), "");
   }
 
   RowId row(RowKey target) {
@@ -74,7 +92,7 @@ final class DocumentIndex {
   }
 
   private Reference entry(FieldValue group, FieldValue value) {
-    if (bytes(group.text()) + bytes(value.text()) > MAX_BYTES) {
+    if (bytes(target(group.text()).partitionKey()) + bytes(value.text()) > MAX_BYTES) {
       return new Reference(link, "", OVERSIZED);
     }
     FieldType type = spec.orderBy().map(Order::type).orElse(FieldType.TEXT);

@@ -3,6 +3,8 @@ package io.byssus.views.index;
 import com.google.protobuf.ByteString;
 import io.byssus.expressions.JsonValues;
 import io.byssus.tables.RowKey;
+import io.byssus.tables.types.TableType;
+import io.byssus.tables.types.Values;
 import io.byssus.views.pipeline.Reference;
 import io.byssus.views.pipeline.RowId;
 import io.byssus.views.pipeline.RowIndexer;
@@ -18,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The indexes of a view, as a {@link RowIndexer} maintains them. The row that is mirrored for a
@@ -31,11 +34,19 @@ public final class IndexPlan implements RowIndexer.Links {
   private static final int MAX_COUNTED = 1_000;
 
   private final List<DocumentIndex> indexes;
+  private final Optional<TableType> documents;
 
-  /** Plans the indexes of a view. */
-  public IndexPlan(List<ViewIndex> specs) {
+  /**
+   * Plans the indexes of a view.
+   *
+   * @param documents their type; empty in a generation without types
+   */
+  public IndexPlan(List<ViewIndex> specs, Optional<TableType> documents) {
+    this.documents = documents;
     indexes =
-        IntStream.range(0, specs.size()).mapToObj(i -> new DocumentIndex(i, specs.get(i))).toList();
+        IntStream.range(0, specs.size())
+            .mapToObj(i -> new DocumentIndex(i, specs.get(i), documents))
+            .toList();
   }
 
   List<DocumentIndex> indexes() {
@@ -70,6 +81,26 @@ public final class IndexPlan implements RowIndexer.Links {
   @Override
   public Reference reference(String text) {
     return indexes.get(Integer.parseInt(text.substring(0, text.indexOf('/')))).link().parse(text);
+  }
+
+  /** Names the indexed fields that the database compares differently. */
+  public List<String> collationWarnings() {
+    List<String> warnings = new ArrayList<>();
+    for (DocumentIndex index : indexes) {
+      ViewIndex spec = index.spec();
+      Stream.concat(spec.by().stream(), spec.orderBy().map(ViewIndex.Order::field).stream())
+          .flatMap(
+              field ->
+                  documents
+                      .flatMap(
+                          type ->
+                              Values.collationWarning(
+                                  "the field " + field + " of index " + spec.name(),
+                                  DocumentIndex.type(type, field)))
+                      .stream())
+          .forEach(warnings::add);
+    }
+    return warnings;
   }
 
   /** Counts the documents that are currently left out for a mistyped or oversized field. */

@@ -186,7 +186,7 @@ public final class IndexQuery {
     if (BYTES.compare(start, end) >= 0) {
       return Optional.empty();
     }
-    String partitionKey = index.row(DocumentIndex.target(request.getBy())).text();
+    String partitionKey = index.row(index.target(request.getBy())).text();
     return Optional.of(
         ScanRequest.newBuilder()
             .setPartitionKey(ByteString.copyFromUtf8(partitionKey))
@@ -224,7 +224,7 @@ public final class IndexQuery {
   boolean matches(DocumentIndex index, String entry, byte[] document) {
     return index
         .entry(document)
-        .filter(now -> now.target().equals(DocumentIndex.target(request.getBy())))
+        .filter(now -> now.target().equals(index.target(request.getBy())))
         .filter(now -> now.order().equals(index.link().parse(entry).order()))
         .isPresent();
   }

@@ -1,6 +1,7 @@
 package io.byssus.views.index;
 
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.yaml.Definitions;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
@@ -8,7 +9,9 @@ import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.internal.v1.Cluster;
 import io.byssus.proto.internal.v1.NamespaceEntry;
+import io.byssus.tables.TableGeneration;
 import io.byssus.tables.ViewNames;
+import io.byssus.tables.types.StoredTypes;
 import io.byssus.views.spec.ViewSpec;
 import java.util.Map;
 import java.util.Optional;
@@ -30,7 +33,7 @@ public final class IndexedGenerations {
 
   private final Supplier<ClusterImage> map;
   private final Function<String, Generation> current;
-  private final BiFunction<String, Integer, Optional<String>> yaml;
+  private final BiFunction<String, Integer, Optional<Generation>> generations;
   private final Executor threads;
   private final Map<ViewNames, CompletableFuture<IndexPlan>> plans = new ConcurrentHashMap<>();
 
@@ -38,16 +41,16 @@ public final class IndexedGenerations {
    * Creates it with an empty cache.
    *
    * @param current returns the serving, or else the building, generation of a view; blocks
-   * @param yaml returns the definition of a generation of a view, unless it was removed; blocks
+   * @param generations returns a generation of a view, unless it was removed; blocks
    */
   public IndexedGenerations(
       Supplier<ClusterImage> map,
       Function<String, Generation> current,
-      BiFunction<String, Integer, Optional<String>> yaml,
+      BiFunction<String, Integer, Optional<Generation>> generations,
       Executor threads) {
     this.map = map;
     this.current = current;
-    this.yaml = yaml;
+    this.generations = generations;
     this.threads = threads;
   }
 
@@ -106,8 +109,15 @@ public final class IndexedGenerations {
   }
 
   private IndexPlan plan(ViewNames names) {
-    String text = yaml.apply(names.view(), names.generation()).orElseThrow(() -> removed(names));
-    return new IndexPlan(Definitions.readStored(text, ViewSpec.KIND).indexes());
+    TableGeneration view =
+        generations
+            .apply(names.view(), names.generation())
+            .map(
+                found -> TableGeneration.of(new DefinitionName(ViewSpec.NAME, names.view()), found))
+            .orElseThrow(() -> removed(names));
+    return new IndexPlan(
+        Definitions.readStored(view.yaml(), ViewSpec.KIND).indexes(),
+        StoredTypes.of(view.types()).map(StoredTypes::results));
   }
 
   private static ByssusException removed(ViewNames names) {

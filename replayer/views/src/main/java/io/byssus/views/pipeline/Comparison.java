@@ -1,6 +1,8 @@
 package io.byssus.views.pipeline;
 
 import io.byssus.expressions.QuotedNumber;
+import io.byssus.expressions.ValueType;
+import io.byssus.tables.types.Values;
 import java.math.BigDecimal;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -68,6 +70,9 @@ public record Comparison(Kind kind, String source, String collation) {
 
   /** Empty for null, a list or an object, and for a number that was rounded to an integer. */
   private static Optional<String> text(Object value) {
+    if (value instanceof BigDecimal number) {
+      return Optional.of(Values.key(number.toString(), ValueType.DECIMAL));
+    }
     if (value instanceof Double number) {
       return Math.abs(number) < MIN_INEXACT_DOUBLE
           ? Optional.of(BigDecimal.valueOf(number).stripTrailingZeros().toPlainString())

@@ -1,7 +1,6 @@
 package io.byssus.views.pipeline;
 
 import com.google.protobuf.ByteString;
-import io.byssus.expressions.JsonValues;
 import io.byssus.tables.RowKey;
 import io.byssus.views.pipeline.RowStore.Referring;
 import io.byssus.views.pipeline.RowStore.StoredRow;
@@ -116,8 +115,7 @@ final class DocumentSearch {
 
   private Set<Reference> references(RowId row, StoredRow stored) {
     Optional<ByteString> json = stored == null ? Optional.empty() : stored.row().row();
-    return json.map(text -> plan.references(row.table(), JsonValues.readObject(text.toByteArray())))
-        .orElse(Set.of());
+    return json.map(text -> plan.references(row.table(), text)).orElse(Set.of());
   }
 
   /** The rows above hold the keys of these. */

@@ -3,11 +3,13 @@ package io.byssus.views.pipeline;
 import com.google.protobuf.NullValue;
 import io.byssus.client.views.DocumentFunction;
 import io.byssus.expressions.ExpressionTree;
+import io.byssus.expressions.JsonNumbers;
 import io.byssus.expressions.JsonValues;
 import io.byssus.expressions.MissingRow;
 import io.byssus.expressions.QuotedNumber;
 import io.byssus.tables.TableRecord.TooLarge;
 import io.byssus.views.spec.RowExpression;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -120,6 +122,9 @@ public final class DocumentTemplate {
       List<Object> copy = new ArrayList<>();
       items.forEach(item -> copy.add(plainValue(item)));
       return copy;
+    }
+    if (value instanceof BigDecimal number) {
+      return number.scale() == 0 ? JsonNumbers.canonical(number) : (Object) number.doubleValue();
     }
     return QuotedNumber.asStored(value);
   }

@@ -1,6 +1,5 @@
 package io.byssus.views.pipeline;
 
-import io.byssus.expressions.JsonValues;
 import io.byssus.tables.RowKey;
 import io.byssus.views.pipeline.RowStore.Referring;
 import io.byssus.views.pipeline.RowStore.StoredRow;
@@ -104,11 +103,8 @@ final class JoinedRows {
     Map<String, Object> row =
         Optional.ofNullable(stored.get(id))
             .flatMap(found -> found.row().row())
-            .map(json -> JsonValues.readObject(json.toByteArray()))
+            .map(json -> plan.read(id.table(), json))
             .orElse(null);
-    if (row != null) {
-      plan.parseNumbers(id.table(), row);
-    }
     if (row != null
         && hasWeights.computeIfAbsent(id.table(), table -> !plan.weighted(table).isEmpty())) {
       weighted.add(row);

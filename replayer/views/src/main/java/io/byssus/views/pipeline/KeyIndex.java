@@ -17,7 +17,8 @@ public final class KeyIndex {
   private static final int PAGE_SIZE = 1_000;
 
   /** No link of a plan has this number. Only its sort keys are used. */
-  private static final Link LINK = new Link(-1, 0, List.of(), List.of(), 0, Optional.empty());
+  private static final Link LINK =
+      new Link(-1, 0, List.of(), List.of(), 0, Optional.empty(), Optional.empty());
 
   private KeyIndex() {}
 

@@ -1,7 +1,12 @@
 package io.byssus.views.pipeline;
 
 import io.byssus.expressions.QuotedNumber;
+import io.byssus.expressions.ValueType;
 import io.byssus.tables.RowKey;
+import io.byssus.tables.types.OrderedText;
+import io.byssus.tables.types.ReleasedValues;
+import io.byssus.tables.types.TableType;
+import io.byssus.tables.types.Values;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +22,7 @@ import java.util.Optional;
  * @param to the table whose primary key they hold, or {@link ViewPlan#VALUES}
  * @param orderBy the column of the referring row by which those that refer to one row are ordered;
  *     empty: their primary key
+ * @param type of the table {@code from}; empty in a generation without types
  */
 public record Link(
     int number,
@@ -24,7 +30,9 @@ public record Link(
     List<String> columns,
     List<Comparison> comparisons,
     int to,
-    Optional<String> orderBy) {
+    Optional<String> orderBy,
+    Optional<TableType> type) {
+
   /** What a row refers to by these columns; empty if one is NULL, or no row has such a key. */
   Optional<Reference> reference(Map<String, Object> row) {
     List<String> key = new ArrayList<>(columns.size());
@@ -39,15 +47,22 @@ public record Link(
     if (!RowId.fits(target)) {
       return Optional.empty();
     }
-    String order =
-        orderBy
-            .map(column -> OrderedText.ofValue(QuotedNumber.asStored(row.get(column))))
-            .orElse("");
+    String order = orderBy.map(column -> order(row.get(column), column)).orElse("");
     return Optional.of(new Reference(this, order, target));
   }
 
+  private String order(Object value, String column) {
+    return type.isPresent()
+        ? Values.shortOrder(value, type.get().row().field(column))
+        : ReleasedValues.order(QuotedNumber.asStored(value));
+  }
+
+  private List<ValueType> keyTypes() {
+    return type.map(TableType::key).orElse(List.of());
+  }
+
   Link withNumber(int other) {
-    return new Link(other, from, columns, comparisons, to, orderBy);
+    return new Link(other, from, columns, comparisons, to, orderBy, type);
   }
 
   /** What the sort keys of all references of this link begin with. */
@@ -68,13 +83,13 @@ public record Link(
   /** Finds a row beside another, in the order of this link. */
   public String text(String order, RowKey key) {
     return orderBy.isEmpty()
-        ? prefix() + OrderedText.ofKey(key)
-        : prefix() + order + OrderedText.END + OrderedText.ofKey(key);
+        ? prefix() + OrderedText.ofKey(key, keyTypes())
+        : prefix() + order + OrderedText.END + OrderedText.ofKey(key, keyTypes());
   }
 
   /** The key that {@link #text} has. */
   public RowKey key(String text) {
-    return OrderedText.toKey(text.substring(keyAt(text)));
+    return OrderedText.toKey(text.substring(keyAt(text)), keyTypes());
   }
 
   /** Reads {@link Reference#text}. */

@@ -2,14 +2,15 @@ package io.byssus.views.pipeline;
 
 import io.byssus.expressions.FloatOperand;
 import io.byssus.expressions.QuotedNumber;
+import io.byssus.expressions.ValueType;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
 /**
- * The numeric columns of a table when a generation began. A captured row does not show whether a
- * string is a number. Columns that are JSON numbers are included, so that their values remain
- * numbers if the column is widened.
+ * The numeric columns of a table when a generation of format 4 began. A captured row does not show
+ * whether a string is a number. Columns that are JSON numbers are included, so that their values
+ * remain numbers if the column is widened.
  */
 public record NumberColumns(Set<String> integers, Set<String> decimals, Set<String> floats) {
   /** A table without known numeric columns. */
@@ -34,19 +35,17 @@ public record NumberColumns(Set<String> integers, Set<String> decimals, Set<Stri
     }
   }
 
-  /** Turns the strings of a row without column types into numbers by their form, at any depth. */
-  static void infer(Map<String, Object> row) {
-    row.replaceAll((field, value) -> inferred(value));
-  }
-
+  /** Turns the strings that have no type into numbers by their form, at any depth. */
   @SuppressWarnings("unchecked") // The types that JsonValues reads.
-  private static Object inferred(Object value) {
+  static Object infer(Object value, ValueType type) {
     if (value instanceof Map<?, ?> fields) {
-      infer((Map<String, Object>) fields);
+      ((Map<String, Object>) fields).replaceAll((name, field) -> infer(field, type.field(name)));
     } else if (value instanceof List<?> items) {
-      ((List<Object>) items).replaceAll(NumberColumns::inferred);
+      ((List<Object>) items).replaceAll(item -> infer(item, type.item()));
     }
-    return value instanceof String text ? QuotedNumber.infer(text) : value;
+    return value instanceof String text && type.equals(ValueType.UNKNOWN)
+        ? QuotedNumber.infer(text)
+        : value;
   }
 
   private static void parse(Map<String, Object> row, String column, boolean integer) {

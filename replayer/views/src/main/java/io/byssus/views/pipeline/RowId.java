@@ -1,6 +1,7 @@
 package io.byssus.views.pipeline;
 
 import io.byssus.tables.RowKey;
+import io.byssus.tables.types.OrderedText;
 import java.nio.charset.StandardCharsets;
 
 /**

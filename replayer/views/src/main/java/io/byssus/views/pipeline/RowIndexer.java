@@ -1,7 +1,6 @@
 package io.byssus.views.pipeline;
 
 import com.google.protobuf.ByteString;
-import io.byssus.expressions.JsonValues;
 import io.byssus.views.pipeline.RowStore.RowWrite;
 import io.byssus.views.pipeline.RowStore.StoredRow;
 import java.util.ArrayList;
@@ -40,9 +39,7 @@ public final class RowIndexer {
   private record Joins(ViewPlan plan, Notifications notifications, int pageSize) implements Links {
     @Override
     public Set<Reference> references(int table, ByteString json) {
-      return plan.refers(table)
-          ? plan.references(table, JsonValues.readObject(json.toByteArray()))
-          : Set.of();
+      return plan.refers(table) ? plan.references(table, json) : Set.of();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.byssus.views.pipeline;
 
 import com.google.protobuf.ByteString;
+import io.byssus.tables.types.OrderedText;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

@@ -2,6 +2,7 @@ package io.byssus.views.pipeline;
 
 import io.byssus.client.Key;
 import io.byssus.expressions.JsonValues;
+import io.byssus.tables.types.TableType;
 import io.byssus.views.spec.Atomicity;
 import io.byssus.views.spec.ViewSpec;
 import io.byssus.views.spec.ViewTable;
@@ -9,6 +10,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -22,6 +24,8 @@ import java.util.Set;
  *     format 4, so that its expressions see {@code BIGINT} and {@code DECIMAL} values as strings
  * @param atomicity applies if the definition sets none
  * @param rowReason why a new view did not get {@code transaction}; otherwise empty
+ * @param types the type of every table, instead of {@code numbers}; empty if the generation was
+ *     created before format 5
  */
 public record ViewLayout(
     List<JoinKey> joins,
@@ -29,7 +33,8 @@ public record ViewLayout(
     List<String> schemaless,
     Map<ViewTable, NumberColumns> numbers,
     Atomicity atomicity,
-    String rowReason) {
+    String rowReason,
+    Map<ViewTable, TableType> types) {
   /** Its key among the mirrored rows. No row or reference has this key. */
   public static final Key KEY = Key.of("layout", "joins");
 
@@ -37,6 +42,7 @@ public record ViewLayout(
     joins = List.copyOf(joins);
     schemaless = List.copyOf(schemaless);
     numbers = Map.copyOf(numbers);
+    types = Map.copyOf(types);
   }
 
   /** A layout with the atomicity of formats 2 and 3. */
@@ -45,7 +51,7 @@ public record ViewLayout(
       boolean keyIndex,
       List<String> schemaless,
       Map<ViewTable, NumberColumns> numbers) {
-    this(joins, keyIndex, schemaless, numbers, Atomicity.ROW, "");
+    this(joins, keyIndex, schemaless, numbers, Atomicity.ROW, "", Map.of());
   }
 
   /** A layout for tables with fixed columns. */
@@ -60,12 +66,22 @@ public record ViewLayout(
 
   /** Returns this layout with another atomicity. */
   public ViewLayout with(Atomicity chosen, String reason) {
-    return new ViewLayout(joins, keyIndex, schemaless, numbers, chosen, reason);
+    return new ViewLayout(joins, keyIndex, schemaless, numbers, chosen, reason, types);
+  }
+
+  /** Returns this layout for a generation that computes with these types. */
+  public ViewLayout with(Map<ViewTable, TableType> known) {
+    return new ViewLayout(joins, keyIndex, schemaless, Map.of(), atomicity, rowReason, known);
+  }
+
+  /** The type of a table; empty in a generation without types. */
+  public Optional<TableType> type(ViewTable table) {
+    return Optional.ofNullable(types.get(table));
   }
 
   /** Whether expressions compute with {@code BIGINT} and {@code DECIMAL} values. */
   public boolean hasNumbers() {
-    return !numbers.isEmpty();
+    return !numbers.isEmpty() || !types.isEmpty();
   }
 
   /** The numeric columns of a table. */
@@ -86,6 +102,9 @@ public record ViewLayout(
           "numbers",
           numbers.entrySet().stream().map(each -> fields(each.getKey(), each.getValue())).toList());
     }
+    if (!types.isEmpty()) {
+      fields.put("types", types.entrySet().stream().map(ViewLayout::fields).toList());
+    }
     return JsonValues.write(fields);
   }
 
@@ -101,6 +120,16 @@ public record ViewLayout(
         columns.decimals(),
         "floats",
         columns.floats());
+  }
+
+  private static Map<String, Object> fields(Map.Entry<ViewTable, TableType> type) {
+    ViewTable table = type.getKey();
+    return Map.of(
+        "source", table.source(), "table", table.table(), "type", type.getValue().toJson());
+  }
+
+  private static ViewTable table(Map<?, ?> fields) {
+    return new ViewTable((String) fields.get("source"), (String) fields.get("table"));
   }
 
   private static Map<String, Object> fields(JoinKey key) {
@@ -120,11 +149,16 @@ public record ViewLayout(
     for (Object each : (List<?>) fields.getOrDefault("numbers", List.of())) {
       Map<?, ?> table = (Map<?, ?>) each;
       numbers.put(
-          new ViewTable((String) table.get("source"), (String) table.get("table")),
+          table(table),
           new NumberColumns(
               Set.copyOf(texts(table.get("integers"))),
               Set.copyOf(texts(table.get("decimals"))),
               Set.copyOf(texts(table.get("floats")))));
+    }
+    Map<ViewTable, TableType> types = new HashMap<>();
+    for (Object each : (List<?>) fields.getOrDefault("types", List.of())) {
+      Map<?, ?> table = (Map<?, ?>) each;
+      types.put(table(table), TableType.fromJson(table.get("type")));
     }
     return new ViewLayout(
         ((List<?>) fields.get("joins")).stream().map(key -> joinKey((Map<?, ?>) key)).toList(),
@@ -132,7 +166,8 @@ public record ViewLayout(
         texts(fields.getOrDefault("schemaless", List.of())),
         numbers,
         Atomicity.valueOf((String) fields.getOrDefault("atomicity", Atomicity.ROW.name())),
-        (String) fields.getOrDefault("row_reason", ""));
+        (String) fields.getOrDefault("row_reason", ""),
+        types);
   }
 
   private static JoinKey joinKey(Map<?, ?> fields) {

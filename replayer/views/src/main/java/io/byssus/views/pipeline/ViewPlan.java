@@ -1,6 +1,10 @@
 package io.byssus.views.pipeline;
 
+import com.google.protobuf.ByteString;
+import io.byssus.expressions.JsonValues;
+import io.byssus.expressions.ValueType;
 import io.byssus.tables.TableRecord;
+import io.byssus.tables.types.TableType;
 import io.byssus.views.spec.ViewJoin;
 import io.byssus.views.spec.ViewSpec;
 import io.byssus.views.spec.ViewTable;
@@ -107,7 +111,15 @@ public final class ViewPlan {
 
   /** Joins that need the same references share them. */
   private Link link(int from, List<String> columns, JoinKey key, int to, Optional<String> orderBy) {
-    var link = new Link(links.size(), from, columns, key.comparisons(), to, orderBy);
+    var link =
+        new Link(
+            links.size(),
+            from,
+            columns,
+            key.comparisons(),
+            to,
+            orderBy,
+            layout.type(tables.get(from)));
     for (Link other : links) {
       if (link.equals(other.withNumber(link.number()))) {
         return other;
@@ -127,13 +139,31 @@ public final class ViewPlan {
     return layout;
   }
 
-  /** Marks the numbers in a row. The results of definitions have no column types. */
-  void parseNumbers(int table, Map<String, Object> row) {
-    if (layout.hasNumbers() && tables.get(table).isDerived()) {
-      NumberColumns.infer(row);
+  /** Reads a mirrored row, with the operands that expressions compute with. */
+  Map<String, Object> read(int table, ByteString json) {
+    ViewTable name = tables.get(table);
+    Map<String, Object> row = readUnconverted(table, json);
+    Optional<TableType> type = layout.type(name);
+    if (type.isPresent()) {
+      type.get().row().convert(row);
     } else {
-      layout.numbers(tables.get(table)).parse(row);
+      layout.numbers(name).parse(row);
     }
+    if (layout.hasNumbers() && name.isDerived()) {
+      NumberColumns.infer(row, type.map(TableType::row).orElse(ValueType.Row.UNTYPED));
+    }
+    return row;
+  }
+
+  private Map<String, Object> readUnconverted(int table, ByteString json) {
+    return layout.type(tables.get(table)).isPresent()
+        ? JsonValues.readExact(json.toByteArray())
+        : JsonValues.readObject(json.toByteArray());
+  }
+
+  /** What a mirrored row refers to. A conversion changes no reference, so it is omitted. */
+  Set<Reference> references(int table, ByteString json) {
+    return references(table, readUnconverted(table, json));
   }
 
   /** The columns of a table that are joined by their weights. */

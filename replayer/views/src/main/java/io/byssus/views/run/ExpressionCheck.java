@@ -4,8 +4,12 @@ import io.byssus.expressions.CelExpression;
 import io.byssus.expressions.FieldCheck;
 import io.byssus.expressions.ValueShape;
 import io.byssus.expressions.ValueShape.Scalar;
+import io.byssus.expressions.ValueType;
 import io.byssus.tables.origin.Column;
 import io.byssus.tables.origin.Table;
+import io.byssus.tables.types.ReleasedValues;
+import io.byssus.tables.types.TableType;
+import io.byssus.tables.types.Values;
 import io.byssus.views.pipeline.NumberColumns;
 import io.byssus.views.pipeline.ViewLayout;
 import io.byssus.views.spec.RowExpression;
@@ -18,6 +22,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Checks the expressions of a running generation against the current table definitions. */
 final class ExpressionCheck {
@@ -37,6 +42,9 @@ final class ExpressionCheck {
     check(spec.where(), spec.root(), List.of(), true);
     spec.allJoins().forEach(join -> check(join.where(), join.table(), List.of(), true));
     checkDocument(spec.document(), spec);
+    if (layout.types().isEmpty()) {
+      checkReleasedRules(spec);
+    }
   }
 
   /** The expressions that fail on the current columns. */
@@ -101,6 +109,25 @@ final class ExpressionCheck {
     return new CatalogCheck(tables, numbers).shape(table, joins);
   }
 
+  /** Warns of the parts whose results can differ in a generation with types. */
+  private void checkReleasedRules(ViewSpec spec) {
+    for (ViewJoin join : spec.allJoins().filter(ViewJoin::many).toList()) {
+      TableType type = TableType.of(tables.get(join.table()));
+      Stream<ValueType> ordered =
+          join.orderBy()
+              .map(column -> Stream.of(type.row().field(column)))
+              .orElse(type.key().stream());
+      if (!join.table().isDerived() && ordered.anyMatch(ReleasedValues::mayMisorder)) {
+        warnings.add(ReleasedValues.warning("the order of join " + join.name()) + REBUILD);
+      }
+    }
+    spec.tables()
+        .filter(table -> ReleasedValues.hasTotals(table.input()))
+        .forEach(
+            table ->
+                warnings.add(ReleasedValues.warning("the totals of " + table.table()) + REBUILD));
+  }
+
   /** Warns of the columns in use whose values the generation reads as another type. */
   private void checkTypes(ViewTable table, Set<String> used) {
     NumberColumns built = layout.numbers(table);
@@ -113,7 +140,15 @@ final class ExpressionCheck {
               && (built.integers().contains(name) != current.integers().contains(name)
                   || built.decimals().contains(name) != current.decimals().contains(name));
       boolean floatsDiffer = built.floats().contains(name) != current.floats().contains(name);
-      if (used.contains(qualified) && (stringsDiffer || floatsDiffer)) {
+      boolean differs =
+          layout
+              .type(table)
+              .map(
+                  type ->
+                      !table.isDerived()
+                          && !Values.readAlike(type.row().field(name), column.valueType()))
+              .orElse(stringsDiffer || floatsDiffer);
+      if (used.contains(qualified) && differs) {
         warnings.add(
             "%s is now %s, which it was not known to be when the view was built, so a rebuild is recommended. %s"
                 .formatted(qualified, column.type(), REBUILD));

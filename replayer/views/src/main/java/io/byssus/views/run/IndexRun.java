@@ -9,7 +9,6 @@ import io.byssus.sinks.ResultSink;
 import io.byssus.tables.ViewNames;
 import io.byssus.views.index.IndexPlan;
 import io.byssus.views.pipeline.RowIndexer;
-import io.byssus.views.spec.ViewIndex;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -33,9 +32,8 @@ final class IndexRun implements AutoCloseable {
    *
    * @param building whether the generation is incomplete
    */
-  IndexRun(
-      ViewNames names, List<ViewIndex> indexes, ReplayerContext context, BooleanSupplier building) {
-    plan = new IndexPlan(indexes);
+  IndexRun(ViewNames names, IndexPlan plan, ReplayerContext context, BooleanSupplier building) {
+    this.plan = plan;
     store = new StoredRows(context.client().namespace(names.indexNamespace()), building);
     threads = Threads.perTask("indexes-" + names.view());
     var indexer = new IndexQueue(new RowIndexer(plan, store)::index, threads, MAX_ROUNDS);
@@ -68,7 +66,13 @@ final class IndexRun implements AutoCloseable {
 
   List<PartStatus> parts() {
     return sink.parts().stream()
-        .map(part -> part.toBuilder().setPart("indexes").addAllWarnings(warnings).build())
+        .map(
+            part ->
+                part.toBuilder()
+                    .setPart("indexes")
+                    .addAllWarnings(plan.collationWarnings())
+                    .addAllWarnings(warnings)
+                    .build())
         .toList();
   }
 

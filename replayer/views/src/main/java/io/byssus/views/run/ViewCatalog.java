@@ -1,9 +1,11 @@
 package io.byssus.views.run;
 
+import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.yaml.Definitions;
 import io.byssus.tables.SourceDatabases;
 import io.byssus.tables.TableName;
 import io.byssus.tables.origin.Table;
+import io.byssus.tables.types.TableType;
 import io.byssus.views.pipeline.JoinKey;
 import io.byssus.views.pipeline.NumberColumns;
 import io.byssus.views.pipeline.ViewLayout;
@@ -16,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** The current definitions of a view's tables, and the layout that follows from them. */
@@ -86,6 +89,19 @@ record ViewCatalog(ViewSpec spec, Map<ViewTable, Table> tables) {
         format >= FORMAT_OF_LAYOUTS,
         List.of(),
         new ViewCatalog(spec, Map.of(spec.root(), Table.ABSENT)).numbers(format));
+  }
+
+  /**
+   * The types that the tables have now.
+   *
+   * @param results returns the type of a definition's results
+   */
+  Map<ViewTable, TableType> types(Function<DefinitionName, TableType> results) {
+    Map<ViewTable, TableType> types = new HashMap<>();
+    tables.forEach(
+        (name, table) ->
+            types.put(name, name.isDerived() ? results.apply(name.input()) : TableType.of(table)));
+    return types;
   }
 
   private Map<ViewTable, NumberColumns> numbers(int format) {

@@ -1,12 +1,10 @@
 package io.byssus.views.run;
 
 import io.byssus.client.ByssusClientException;
-import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
-import io.byssus.definitions.yaml.Definitions;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.internal.v1.GenerationReport;
@@ -20,7 +18,6 @@ import io.byssus.sinks.NamespaceTarget;
 import io.byssus.sinks.ResultSink;
 import io.byssus.sinks.ResultTopics;
 import io.byssus.sinks.tracking.TrackerRun;
-import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.SourceDatabases;
 import io.byssus.tables.TableFlow;
 import io.byssus.tables.TableGeneration;
@@ -29,6 +26,11 @@ import io.byssus.tables.TopicClock;
 import io.byssus.tables.TopicClock.Stage;
 import io.byssus.tables.ViewNames;
 import io.byssus.tables.origin.Table;
+import io.byssus.tables.types.StoredTypes;
+import io.byssus.tables.types.TableType;
+import io.byssus.tables.types.TypeAgreement;
+import io.byssus.views.index.IndexPlan;
+import io.byssus.views.pipeline.DocumentType;
 import io.byssus.views.pipeline.ViewLayout;
 import io.byssus.views.spec.ViewSource;
 import io.byssus.views.spec.ViewSpec;
@@ -61,7 +63,7 @@ public final class ViewRun implements GenerationRun {
   private final SourceDatabases databases;
   private final ReplayerContext context;
   private final ResultSink sink;
-  private final Optional<IndexRun> indexes;
+  private final TypeAgreement types;
   private final Meters meters;
   private final ViewLag lag;
   private final ViewProblems problems;
@@ -70,13 +72,17 @@ public final class ViewRun implements GenerationRun {
   private volatile Optional<ViewTasks> tasks = Optional.empty();
   private volatile boolean refused;
 
+  /** Empty until the documents' type is known, and in a view without indexes. */
+  private volatile Optional<IndexRun> indexes = Optional.empty();
+
   /** Used by the tasks, so it is closed after them; null between runs. */
   private Topics topics;
 
   private ViewRun(RunnableGeneration generation, ReplayerContext context) {
     this.generation = generation;
     this.spec = (ViewSpec) generation.spec();
-    this.databases = new SourceDatabases(this::source, context.secrets());
+    this.types = new TypeAgreement(generation, context);
+    this.databases = types.databases();
     this.problems = new ViewProblems(spec, databases);
     this.names = ViewInputs.names(generation, context);
     this.context = context;
@@ -87,10 +93,6 @@ public final class ViewRun implements GenerationRun {
             Map.of(names.documents(), names.documentNamespace()),
             names.deadLetters(),
             context);
-    this.indexes =
-        spec.indexes().isEmpty()
-            ? Optional.empty()
-            : Optional.of(new IndexRun(names, spec.indexes(), context, () -> !isServed()));
     String number = Integer.toUnsignedString(names.generation());
     this.meters = new Meters(context.metrics(), "definition", names.view(), "generation", number);
     this.lag = new ViewLag(CLOCK, meters);
@@ -98,7 +100,7 @@ public final class ViewRun implements GenerationRun {
         ServiceLoop.named(names.application())
             .backoff(Duration.ofMillis(500), Duration.ofSeconds(5))
             .onFailure(this::failed)
-            .onExit(this::stopTasks)
+            .onExit(this::stop)
             .closeTimeout(Duration.ofSeconds(15))
             .build(this::run);
   }
@@ -170,13 +172,14 @@ public final class ViewRun implements GenerationRun {
       documents.setProgress("first load, which needs all results of " + String.join(", ", derived));
     }
     GenerationReport.Builder report = GenerationReport.newBuilder();
+    types.addTo(report);
     tasks.ifPresent(
         running -> {
           report.addAllParts(running.parts());
           running.report(documents);
         });
     problems.report(documents);
-    boolean indexed = indexes.map(IndexRun::ready).orElse(true);
+    boolean indexed = indexes.map(IndexRun::ready).orElse(spec.indexes().isEmpty());
     report.addParts(documents).addAllParts(sink.parts()).setReady(sink.ready() && indexed);
     indexes.ifPresent(running -> report.addAllParts(running.parts()));
     if (indexed && sink.complete().contains(names.documents())) {
@@ -189,7 +192,6 @@ public final class ViewRun implements GenerationRun {
   public void close() {
     meters.close();
     loop.close();
-    indexes.ifPresent(IndexRun::close);
     sink.close();
   }
 
@@ -200,9 +202,20 @@ public final class ViewRun implements GenerationRun {
   private void run() {
     topics = context.kafka().topics(context.clusterName());
     storeLayout();
-    indexes.ifPresent(any -> NamespaceTarget.create(context.client(), names.indexNamespace()));
     refused = false;
     ViewInputs inputs = ViewInputs.of(generation, context);
+    Optional<TableType> documents =
+        types
+            .agree(
+                () ->
+                    new StoredTypes(
+                        DocumentType.of(spec, inputs.plan().layout().types()), Map.of()))
+            .map(StoredTypes::results);
+    if (!spec.indexes().isEmpty() && indexes.isEmpty()) {
+      NamespaceTarget.create(context.client(), names.indexNamespace());
+      var plan = new IndexPlan(spec.indexes(), documents);
+      indexes = Optional.of(new IndexRun(names, plan, context, () -> !isServed()));
+    }
     List<TopicPartition> results = inputs.createTopics(topics);
     ViewTasks running = new ViewTasks(inputs, databases, topics, context, () -> !isServed());
     tasks = Optional.of(running);
@@ -216,6 +229,11 @@ public final class ViewRun implements GenerationRun {
     problem = loop.lastError();
     refused = failure instanceof ConfigException;
     stopTasks();
+  }
+
+  private void stop() {
+    stopTasks();
+    indexes.ifPresent(IndexRun::close);
   }
 
   private void stopTasks() {
@@ -239,18 +257,23 @@ public final class ViewRun implements GenerationRun {
       return;
     }
     int format = context.client().admin().describeCluster().format();
-    String yaml = yaml(ViewSpec.NAME, names.view(), generation.number());
+    String yaml =
+        TableGeneration.fetch(
+                context.client().definitions(), generation.definition(), generation.number())
+            .yaml();
     ViewLayout layout;
     Map<ViewTable, Table> tables = Map.of();
     try {
       ViewCatalog catalog = ViewCatalog.read(spec, databases);
       tables = catalog.tables();
       layout = catalog.layout(yaml, format);
+      layout = generation.typed() ? layout.with(catalog.types(types::results)) : layout;
     } catch (IOException e) {
       boolean calculates = !spec.where().equals("true") || !spec.document().isEmpty();
-      if (calculates && format >= ViewCatalog.FORMAT_OF_NUMBERS && spec.joins().isEmpty()) {
+      if ((generation.typed() || (calculates && format >= ViewCatalog.FORMAT_OF_NUMBERS))
+          && spec.joins().isEmpty()) {
         throw new IllegalStateException(
-            "waiting for the database, because the view's expressions depend on its column types: "
+            "waiting for the database, because the view depends on its column types: "
                 + e.getMessage(),
             e);
       }
@@ -271,24 +294,6 @@ public final class ViewRun implements GenerationRun {
             ? layout
             : new DefaultAtomicity(spec, databases)
                 .choose(layout, tables, DefaultAtomicity.predecessor(names, context)));
-  }
-
-  private ChangeSourceSpec source(String name) {
-    String kind = ChangeSourceSpec.KIND.name();
-    int number = generation.inputs().get(new DefinitionName(kind, name));
-    return Definitions.readStored(yaml(kind, name, number), ChangeSourceSpec.KIND);
-  }
-
-  /** The stored text of a generation of a definition. */
-  private String yaml(String kind, String name, int number) {
-    return context.client().definitions().get(kind, name).generations().stream()
-        .filter(each -> each.number() == number)
-        .map(GenerationDescription::yaml)
-        .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalStateException(
-                    kind + " " + name + " was changed while the view was reading its definition"));
   }
 
   /**

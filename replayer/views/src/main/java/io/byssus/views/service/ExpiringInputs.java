@@ -43,7 +43,8 @@ final class ExpiringInputs {
   }
 
   /** The text of a generation; empty if it was removed. Blocks. */
-  static Optional<String> yaml(ControlPlaneClient controlPlane, DefinitionName input, int number) {
+  static Optional<Generation> generation(
+      ControlPlaneClient controlPlane, DefinitionName input, int number) {
     ListStoredDefinitionsRequest request =
         ListStoredDefinitionsRequest.newBuilder()
             .setKind(input.kind())
@@ -52,12 +53,12 @@ final class ExpiringInputs {
     return StoredGenerations.page(controlPlane, request).getDefinitionsList().stream()
         .flatMap(definition -> definition.getGenerationsList().stream())
         .filter(generation -> generation.getNumber() == number)
-        .findFirst()
-        .map(Generation::getYaml);
+        .findFirst();
   }
 
   private String yaml(DefinitionName input, int number) {
-    return yaml(controlPlane, input, number)
+    return generation(controlPlane, input, number)
+        .map(Generation::getYaml)
         .orElseThrow(
             () ->
                 new ByssusException(

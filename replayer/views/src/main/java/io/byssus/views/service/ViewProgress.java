@@ -8,6 +8,7 @@ import io.byssus.definitions.yaml.Definitions;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.GrpcErrors;
+import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.proto.kv.v1.Consistency;
 import io.byssus.proto.kv.v1.GetRequest;
 import io.byssus.proto.kv.v1.GetResponse;
@@ -202,7 +203,8 @@ public final class ViewProgress {
 
   private boolean hasCommits(ViewSource source) {
     return !source.isDerived()
-        && ExpiringInputs.yaml(controlPlane, source.input(), source.generation())
+        && ExpiringInputs.generation(controlPlane, source.input(), source.generation())
+            .map(Generation::getYaml)
             .filter(
                 yaml -> Definitions.readStored(yaml, ChangeSourceSpec.KIND).origin().hasCommits())
             .isPresent();

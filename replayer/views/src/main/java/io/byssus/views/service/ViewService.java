@@ -80,7 +80,7 @@ public final class ViewService implements BindableService, AutoCloseable {
             context.map(),
             views::find,
             (view, number) ->
-                ExpiringInputs.yaml(
+                ExpiringInputs.generation(
                     context.controlPlane(), new DefinitionName(ViewSpec.NAME, view), number),
             lookups);
     this.search = new IndexSearch(context.reads());

@@ -184,7 +184,11 @@ class IndexesTest {
         new IndexedGenerations(
             () -> ClusterImage.of(map.build()),
             view -> Generation.newBuilder().setState(GenerationState.BUILDING).build(),
-            (view, number) -> Optional.of(MemoryIndex.yaml("indexes: " + INDEXES)),
+            (view, number) ->
+                Optional.of(
+                    Generation.newBuilder()
+                        .setYaml(MemoryIndex.yaml("indexes: " + INDEXES))
+                        .build()),
             Runnable::run);
     assertEquals(8, generations.find("v", Optional.empty()).join().names().generation());
     assertEquals(7, generations.find("v", Optional.of(7)).join().names().generation());

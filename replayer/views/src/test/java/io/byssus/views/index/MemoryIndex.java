@@ -23,6 +23,7 @@ import io.byssus.proto.views.v1.FindResponse;
 import io.byssus.proto.views.v1.FoundDocument;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.ViewNames;
+import io.byssus.tables.types.TableType;
 import io.byssus.views.pipeline.RowId;
 import io.byssus.views.pipeline.RowIndexer;
 import io.byssus.views.pipeline.RowIndexer.Changes;
@@ -49,7 +50,7 @@ class MemoryIndex implements RowStore, StoreReads {
   private long version;
 
   MemoryIndex(String indexes) {
-    plan = new IndexPlan(spec("indexes: " + indexes).indexes());
+    plan = new IndexPlan(spec("indexes: " + indexes).indexes(), Optional.of(TableType.UNKNOWN));
   }
 
   static String yaml(String settings) {

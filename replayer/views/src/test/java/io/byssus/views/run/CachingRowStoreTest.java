@@ -81,7 +81,8 @@ final class CachingRowStoreTest {
     }
 
     private Link link() {
-      return new Link(random.nextInt(2), 0, List.of(), List.of(), 0, Optional.empty());
+      return new Link(
+          random.nextInt(2), 0, List.of(), List.of(), 0, Optional.empty(), Optional.empty());
     }
 
     private Referring query() {

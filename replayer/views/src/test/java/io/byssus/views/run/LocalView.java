@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.byssus.definitions.yaml.Definitions;
+import io.byssus.model.Formats;
 import io.byssus.sinks.RefusedRow;
 import io.byssus.sinks.RowChange;
 import io.byssus.sinks.RowChanges;
@@ -13,6 +14,7 @@ import io.byssus.tables.RowKey;
 import io.byssus.tables.SourceDatabases;
 import io.byssus.tables.SourceWeights;
 import io.byssus.tables.TableName;
+import io.byssus.tables.types.TableType;
 import io.byssus.views.pipeline.Affected;
 import io.byssus.views.pipeline.DocumentBuilder;
 import io.byssus.views.pipeline.DocumentTemplate;
@@ -54,13 +56,17 @@ final class LocalView implements AutoCloseable {
   private final SourceWeights weights;
 
   LocalView(SourceDatabases databases, String yaml) throws IOException {
-    this(databases, yaml, ViewCatalog.FORMAT_OF_NUMBERS);
+    this(databases, yaml, Formats.TYPES);
   }
 
   /** A generation that was begun under a cluster format. */
   LocalView(SourceDatabases databases, String yaml, int format) throws IOException {
     ViewSpec spec = Definitions.readStored(yaml, ViewSpec.KIND);
-    ViewLayout layout = ViewCatalog.read(spec, databases).layout(yaml, format);
+    ViewCatalog catalog = ViewCatalog.read(spec, databases);
+    ViewLayout layout = catalog.layout(yaml, format);
+    if (format >= Formats.TYPES) {
+      layout = layout.with(catalog.types(input -> TableType.UNKNOWN));
+    }
     plan = new ViewPlan(spec, ViewLayout.fromJson(layout.toJson()));
     pages = new PageFollower(plan, store, this::take, PAGE_SIZE);
     template = new DocumentTemplate(spec.document(), Optional.empty(), layout.hasNumbers());

@@ -82,7 +82,13 @@ public final class DefinitionCodec {
         generation.getProblemsList().stream()
             .filter(problem -> problem.getKind() == GenerationProblemKind.FAILING)
             .map(GenerationProblem::getDetail)
-            .findFirst());
+            .findFirst(),
+        Optional.of(generation.getTypes())
+            .filter(any -> generation.hasTypes())
+            .map(types -> new GenerationDescription.Types(types.getResults(), types.getInputs())),
+        generation.getFirstServedMsMap().values().stream()
+            .min(Long::compare)
+            .map(Instant::ofEpochMilli));
   }
 
   private static GenerationState state(io.byssus.proto.definitions.v1.GenerationState state) {

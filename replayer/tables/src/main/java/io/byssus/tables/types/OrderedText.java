@@ -1,22 +1,22 @@
-package io.byssus.views.pipeline;
+package io.byssus.tables.types;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.byssus.expressions.ValueType;
 import io.byssus.tables.RowKey;
 import java.math.BigDecimal;
-import java.math.MathContext;
-import java.math.RoundingMode;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.StringJoiner;
-import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
- * Keys and values as texts whose order is that of what they stand for: numbers by their value, then
- * texts by their bytes. Stored in the references of running views: other texts need new
- * generations.
+ * Encodes keys and numbers as texts whose UTF-8 bytes have the same order. Running generations
+ * store these texts, so they must not change.
  */
 public final class OrderedText {
   /** Between two parts; less than all that follows in either. */
-  static final char END = '\0';
+  public static final char END = '\0';
 
   private static final char ESCAPE = '\1';
 
@@ -25,29 +25,29 @@ public final class OrderedText {
 
   private static final char OTHER = '~';
 
-  private static final String NULL = "0";
   private static final char NEGATIVE = '4';
   private static final String ZERO = "5";
   private static final char POSITIVE = '6';
-  private static final char TEXT = '7';
 
   /** More than any exponent of a database's numbers, and four digits with any of them. */
   private static final int MIDDLE_EXPONENT = 5_000;
 
-  /** A key has limits: longer texts are ordered by their beginning. */
-  private static final int MOST_LETTERS = 60;
+  /** Begins a part that consists of {@link Values#order} and the column's text. */
+  private static final char TYPED = '}';
 
-  /** Longer JSON integers are ordered by their first digits. */
-  private static final MathContext PRECISION = new MathContext(100, RoundingMode.DOWN);
+  /** Between these two; less than an escaped character, and than all others but {@link #END}. */
+  private static final String TYPED_END = ESCAPE + "/";
 
-  private static final Pattern DECIMAL = Pattern.compile("-?\\d{1,65}([.]\\d{1,38})?");
-  private static final Pattern TIME = Pattern.compile("-?\\d{2,3}:\\d\\d:\\d\\d([.]\\d{1,6})?");
-  private static final Pattern TIMESTAMP = Pattern.compile("[-\\d]{10}T[:.\\d]{8,15}Z");
+  /** Begins a key of a typed table that has no typed encoding, as after a change of its columns. */
+  private static final String UNTYPED_KEY = "!";
+
+  /** A typed encoding is no longer than the longest key that a view accepts. */
+  private static final int MAX_TYPED_BYTES = 1_900;
 
   private OrderedText() {}
 
-  /** A row's key; {@link #toKey} reads it. */
-  static String ofKey(RowKey key) {
+  /** A key without types, in which what has the form of a number is one; see {@link #toKey}. */
+  public static String ofKey(RowKey key) {
     String first = part(key.partitionKey());
     if (key.sortKey().isEmpty()) {
       return first;
@@ -59,7 +59,7 @@ public final class OrderedText {
     return text.toString();
   }
 
-  static RowKey toKey(String text) {
+  public static RowKey toKey(String text) {
     int end = text.indexOf(END);
     if (end < 0) {
       return new RowKey(whole(text), "");
@@ -69,6 +69,61 @@ public final class OrderedText {
       sortKey.add(whole(part));
     }
     return new RowKey(whole(text.substring(0, end)), sortKey.toString());
+  }
+
+  /** A key whose columns have these types, in their order. */
+  public static String ofKey(RowKey key, List<ValueType> types) {
+    if (needsNoTypes(types)) {
+      return ofKey(key);
+    }
+    List<String> columns = key.columns(types.size());
+    if (columns.size() != types.size() || !RowKey.of(columns).equals(key)) {
+      return UNTYPED_KEY + ofKey(key);
+    }
+    var parts = new StringJoiner("" + END);
+    for (int i = 0; i < columns.size(); i++) {
+      ValueType type = types.get(i);
+      boolean splits = i == columns.size() - 1 && type.equals(ValueType.UNKNOWN);
+      for (String text : splits ? columns.get(i).split("/", -1) : new String[] {columns.get(i)}) {
+        parts.add(part(text, type));
+      }
+    }
+    String text = parts.toString();
+    return text.length() < MAX_TYPED_BYTES / 4 || text.getBytes(UTF_8).length <= MAX_TYPED_BYTES + 1
+        ? text
+        : UNTYPED_KEY + ofKey(key);
+  }
+
+  /** Reads {@link #ofKey(RowKey, List)}. */
+  public static RowKey toKey(String text, List<ValueType> types) {
+    if (needsNoTypes(types)) {
+      return toKey(text);
+    } else if (text.startsWith(UNTYPED_KEY)) {
+      return toKey(text.substring(1));
+    }
+    List<String> parts = Stream.of(text.split("" + END, -1)).map(OrderedText::whole).toList();
+    int last = types.size() - 1;
+    List<String> columns = new ArrayList<>(parts.subList(0, last));
+    columns.add(String.join("/", parts.subList(last, parts.size())));
+    return RowKey.of(columns);
+  }
+
+  private static boolean needsNoTypes(List<ValueType> types) {
+    for (ValueType type : types) {
+      if (!type.equals(ValueType.INTEGER) && !type.equals(ValueType.UNKNOWN)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static String part(String text, ValueType type) {
+    if (type.equals(ValueType.INTEGER) || type.equals(ValueType.UNKNOWN)) {
+      return part(text);
+    }
+    return type.kind().isNumber() || type.kind().isTime()
+        ? TYPED + Values.order(text, type) + TYPED_END + escaped(text)
+        : OTHER + escaped(text);
   }
 
   /**
@@ -105,6 +160,9 @@ public final class OrderedText {
   }
 
   private static String whole(String part) {
+    if (part.charAt(0) == TYPED) {
+      return whole(OTHER + part.substring(part.indexOf(TYPED_END) + TYPED_END.length()));
+    }
     String text = part.substring(1);
     if (part.charAt(0) < 'Z') {
       return "-" + complement(text);
@@ -119,49 +177,6 @@ public final class OrderedText {
     return text.indexOf(END) < 0 && text.indexOf(ESCAPE) < 0
         ? text
         : text.replace("" + ESCAPE, ESCAPE + "1").replace("" + END, ESCAPE + "0");
-  }
-
-  /**
-   * A column's value. Decimals and large numbers arrive as texts: what looks like a number is
-   * ordered as one.
-   *
-   * @param value as JSON has it
-   */
-  static String ofValue(Object value) {
-    if (value instanceof Double number && number.isInfinite()) {
-      return ofValue(Math.copySign(Double.MAX_VALUE, number));
-    }
-    if (value instanceof Number) {
-      return ofNumber(new BigDecimal(value.toString(), PRECISION));
-    }
-    if (value instanceof Boolean flag) {
-      return ofValue(flag ? 1L : 0L);
-    }
-    if (!(value instanceof String text)) {
-      return NULL;
-    }
-    if (DECIMAL.matcher(text).matches()) {
-      return ofNumber(new BigDecimal(text));
-    }
-
-    if (TIME.matcher(text).matches()) {
-      return ofNumber(new BigDecimal(text.replace(":", "")));
-    }
-    if (TIMESTAMP.matcher(text).matches()) {
-      // Fractions have no zeros at their end, and Z is greater than a point or a digit.
-      return TEXT + text.substring(0, text.length() - 1);
-    }
-    // A JSON string can have an unpaired surrogate, which the store would return as another text.
-    return TEXT + escaped(new String(beginning(text).getBytes(UTF_8), UTF_8));
-  }
-
-  /** Never half of a letter that takes two characters: no such text comes back from the store. */
-  private static String beginning(String text) {
-    if (text.length() <= MOST_LETTERS) {
-      return text;
-    }
-    boolean cuts = Character.isHighSurrogate(text.charAt(MOST_LETTERS - 1));
-    return text.substring(0, cuts ? MOST_LETTERS - 1 : MOST_LETTERS);
   }
 
   /**
@@ -180,5 +195,14 @@ public final class OrderedText {
       return "" + POSITIVE + exponent + digits;
     }
     return "" + NEGATIVE + (2 * MIDDLE_EXPONENT - exponent) + complement(digits) + OTHER;
+  }
+
+  /** Reverses the order of byte strings of which none is a prefix of another. */
+  public static byte[] inverted(byte[] bytes) {
+    byte[] inverted = new byte[bytes.length];
+    for (int i = 0; i < bytes.length; i++) {
+      inverted[i] = (byte) ~bytes[i];
+    }
+    return inverted;
   }
 }

@@ -1,4 +1,4 @@
-package io.byssus.views.pipeline;
+package io.byssus.tables.types;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -33,7 +33,7 @@ class OrderedTextTest {
             "2026-02-01",
             "Amsterdam",
             "Zürich"),
-        value -> OrderedText.ofValue(value));
+        value -> ReleasedValues.order(value));
   }
 
   @Test
@@ -70,30 +70,30 @@ class OrderedTextTest {
   void timesAreInTheOrderOfTheClock() {
     inOrder(
         List.of("-838:59:59", "-00:00:01", "00:00:00", "25:00:00", "25:00:00.5", "100:00:00"),
-        OrderedText::ofValue);
+        ReleasedValues::order);
     inOrder(
         List.of(
             "2026-03-29T02:30:00Z",
             "2026-03-29T02:30:00.1Z",
             "2026-03-29T02:30:00.15Z",
             "2026-03-29T02:30:01Z"),
-        OrderedText::ofValue);
+        ReleasedValues::order);
   }
 
   @Test
   void aLongTextEndsBetweenLetters() {
     String letters = "x".repeat(59);
-    assertEquals("7" + letters, OrderedText.ofValue(letters + "\uD83D\uDE00 and more"));
-    assertEquals("7" + letters + "y", OrderedText.ofValue(letters + "y and more"));
+    assertEquals("7" + letters, ReleasedValues.order(letters + "\uD83D\uDE00 and more"));
+    assertEquals("7" + letters + "y", ReleasedValues.order(letters + "y and more"));
   }
 
   /** They are stored: views that run would not find rows by others. */
   @Test
   void textsStayAsTheyAre() {
     assertEquals("c17\0~a\0010b", OrderedText.ofKey(new RowKey("17", "a\0b")));
-    assertEquals("65003175", OrderedText.ofValue(175L));
-    assertEquals("44998824~", OrderedText.ofValue("-17.5"));
-    assertEquals("0", OrderedText.ofValue(NullValue.NULL_VALUE));
+    assertEquals("65003175", ReleasedValues.order(175L));
+    assertEquals("44998824~", ReleasedValues.order("-17.5"));
+    assertEquals("0", ReleasedValues.order(NullValue.NULL_VALUE));
   }
 
   private static <T> void inOrder(List<T> values, java.util.function.Function<T, String> text) {

@@ -1,0 +1,83 @@
+package io.byssus.signals.run;
+
+import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.proto.definitions.v1.PartStatus;
+import io.byssus.proto.internal.v1.GenerationReport;
+import io.byssus.signals.spec.AggregateSpec;
+import io.byssus.signals.spec.EventSpec;
+import io.byssus.signals.spec.SpecTypes;
+import io.byssus.signals.spec.TypeWarnings;
+import io.byssus.tables.TableInput;
+import io.byssus.tables.types.StoredTypes;
+import io.byssus.tables.types.TypeAgreement;
+import io.byssus.tables.types.Values;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Determines the types of a generation, and finds out where a rebuild would compute other results.
+ * One thread updates it; any thread reports.
+ */
+final class SignalTypes {
+  private static final Logger log = LoggerFactory.getLogger(SignalTypes.class);
+  private static final Duration CHECK_INTERVAL = Duration.ofMinutes(1);
+  private static final String REBUILD =
+      "To rebuild it, apply a changed definition, for example with an expression in parentheses";
+
+  private final EventSpec spec;
+  private final TypeAgreement agreement;
+  private Optional<StoredTypes> types = Optional.empty();
+  private long checkedEvents = -1;
+  private long nextCheck = System.nanoTime();
+  private volatile List<String> keyWarning = List.of();
+  private volatile List<String> schemaWarnings = List.of();
+
+  SignalTypes(RunnableGeneration generation, ReplayerContext context) {
+    this.spec = (EventSpec) generation.spec();
+    this.agreement = new TypeAgreement(generation, context);
+  }
+
+  /** See {@link TypeAgreement#agree}. */
+  Optional<StoredTypes> agree() {
+    types = agreement.agree(() -> SpecTypes.derive(spec, agreement.current(spec.inputTables())));
+    String key = spec instanceof AggregateSpec ? "the group key" : "the user";
+    keyWarning =
+        types.flatMap(known -> Values.collationWarning(key, known.results().firstKey())).stream()
+            .toList();
+    return types;
+  }
+
+  /**
+   * Compares the generation with the current tables, at most once a minute. An idle generation is
+   * checked only once, because a migration is followed by rows.
+   *
+   * @param events how many this process has read
+   */
+  void check(long events) {
+    if (events == checkedEvents || System.nanoTime() - nextCheck < 0) {
+      return;
+    }
+    nextCheck = System.nanoTime() + CHECK_INTERVAL.toNanos();
+    try {
+      List<TableInput> captured =
+          spec.inputTables().stream().filter(table -> !table.isDerived()).distinct().toList();
+      schemaWarnings =
+          TypeWarnings.of(spec, types, agreement.current(captured)).stream()
+              .map(warning -> warning + REBUILD)
+              .toList();
+      checkedEvents = events;
+    } catch (RuntimeException e) {
+      // The change source reports an unreachable database; the last warnings stay.
+      log.info("Failed to check the column types of a definition: {}", e.toString());
+    }
+  }
+
+  void addTo(GenerationReport.Builder report, PartStatus.Builder part) {
+    agreement.addTo(report);
+    part.addAllWarnings(keyWarning).addAllWarnings(schemaWarnings);
+  }
+}

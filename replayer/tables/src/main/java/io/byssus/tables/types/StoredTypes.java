@@ -1,0 +1,70 @@
+package io.byssus.tables.types;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.byssus.client.definitions.GenerationDescription;
+import io.byssus.expressions.JsonValues;
+import io.byssus.proto.definitions.v1.GenerationTypes;
+import io.byssus.tables.TableInput;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The types of a generation, as the control plane stores them.
+ *
+ * @param results the type of its table
+ * @param inputs the types of the tables that it reads, by {@link #name}
+ */
+public record StoredTypes(TableType results, Map<String, TableType> inputs) {
+  /** Sixteen generations of this size fit into the control plane's record of a definition. */
+  private static final int MAX_BYTES = 128 << 10;
+
+  public StoredTypes {
+    inputs = Map.copyOf(inputs);
+  }
+
+  /** The name of a table among the inputs. */
+  public static String name(TableInput table) {
+    return table.isDerived() ? table.toString() : table.from().name() + "/" + table;
+  }
+
+  /** Reads a generation's types; empty if it has none, or none yet. */
+  public static Optional<StoredTypes> of(Optional<GenerationDescription.Types> stored) {
+    return stored.filter(types -> !types.results().isEmpty()).map(StoredTypes::parse);
+  }
+
+  private static StoredTypes parse(GenerationDescription.Types types) {
+    Map<String, TableType> inputs = new HashMap<>();
+    if (!types.inputs().isEmpty()) {
+      JsonValues.readObject(types.inputs().getBytes(UTF_8))
+          .forEach((name, type) -> inputs.put(name, TableType.fromJson(type)));
+    }
+    return new StoredTypes(
+        TableType.fromJson(JsonValues.readObject(types.results().getBytes(UTF_8))), inputs);
+  }
+
+  /** The type of a table that the generation reads. */
+  public TableType input(TableInput table) {
+    return inputs.getOrDefault(name(table), TableType.UNKNOWN);
+  }
+
+  GenerationTypes toProto() {
+    var proto =
+        GenerationTypes.newBuilder().setResults(JsonValues.Written.of(results.toJson()).json());
+    if (!inputs.isEmpty()) {
+      Map<String, Object> json = new TreeMap<>();
+      inputs.forEach((name, type) -> json.put(name, type.toJson()));
+      proto.setInputs(JsonValues.Written.of(json).json());
+    }
+    GenerationTypes types = proto.build();
+    if (types.getSerializedSize() > MAX_BYTES) {
+      throw new IllegalStateException(
+          ("the column types of its tables and results have %d bytes; the limit is %d. Remove"
+                  + " unused columns with 'leaveOutColumns' in the change source")
+              .formatted(types.getSerializedSize(), MAX_BYTES));
+    }
+    return types;
+  }
+}
