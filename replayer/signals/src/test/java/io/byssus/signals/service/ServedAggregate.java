@@ -19,6 +19,7 @@ import io.byssus.proto.signals.v1.KeyValues;
 import io.byssus.signals.spec.AggregateSpec;
 import io.byssus.signals.values.AggregateRow;
 import io.byssus.signals.values.Fold;
+import io.byssus.signals.values.PastValues;
 import io.byssus.tables.TableRecord;
 import java.util.HashMap;
 import java.util.List;
@@ -71,6 +72,27 @@ public final class ServedAggregate implements StoreReads {
         .subMap(fold.from(), fold.to())
         .forEach((at, item) -> fold.add(at, item.toByteArray()));
     return fold.finish();
+  }
+
+  /** The features of labels with ascending times, with each row as it was committed then. */
+  public List<PastValues.Result> committedAt(String key, List<Long> timesMs, long knownFromMs) {
+    return PastValues.read(
+        spec,
+        timesMs,
+        knownFromMs,
+        (from, to, visitor) ->
+            of("1/" + key)
+                .subMap(from, to)
+                .forEach((at, item) -> visitor.accept(at, item.toByteArray())));
+  }
+
+  /** The values of all records in the namespace of items. */
+  public List<String> items() {
+    return records.entrySet().stream()
+        .filter(key -> key.getKey().startsWith("1/"))
+        .flatMap(key -> key.getValue().values().stream())
+        .map(ByteString::toStringUtf8)
+        .toList();
   }
 
   @Override

@@ -233,4 +233,26 @@ final class AggregateTrialTest {
     assertEquals(Map.of("over", 4), AggregateSpec.KIND.settingFormats(spec));
     assertEquals(Optional.of(Duration.ofMinutes(130)), spec.lifetime(spec.events().get(0)));
   }
+
+  @Test
+  void aValueHasItsOwnWindowsOrNone() {
+    List<String> lines =
+        run(
+            yaml(
+                "Aggregate",
+                "buying",
+                "topic: t, over: [1m], values: [{name: spent, compute: sum, of: event.v, over: [1h, 1m]},"
+                    + " {name: kinds, compute: distinct, of: event.v},"
+                    + " {name: latest, compute: last, of: event.v, over: [all]}]"),
+            "t",
+            event("ada", 400 * 86_400, "5"),
+            event("ada", 100, "987654321098765.43"),
+            event("ada", 1, "0.1"));
+
+    assertEquals(
+        List.of(
+            "buying ada {'count_1m':1,'spent_1m':0.1,'kinds_1m':1,'count_1h':2,'spent_1h':987654321098765.53,"
+                + "'count':3,'latest':[0.1,987654321098765.43,5],'until':'2023-11-14T22:14:19.001Z'}"),
+        lines);
+  }
 }
