@@ -1,6 +1,7 @@
 package io.byssus.systemtests.signals;
 
 import static io.byssus.systemtests.signals.BookedTrips.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.byssus.client.ByssusClient;
 import io.byssus.client.Key;
@@ -8,6 +9,7 @@ import io.byssus.client.signals.KeyValues;
 import io.byssus.client.signals.SignalQuery;
 import io.byssus.mariadb.EmbeddedMariaDb;
 import io.byssus.systemtests.docs.MarkdownFile;
+import io.byssus.tables.types.StoredTypes;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -34,7 +36,9 @@ public final class LiveAggregates {
         table: shop.orders
         joins: [{name: spending, one: Aggregate/spending, by: customer_id}]
         partitions: 1
-        document: {orders: row.spending.count}
+        document:
+          orders: row.spending.count
+          rest: row.spending.largest - row.total - 0.1
       """;
 
   private LiveAggregates() {}
@@ -66,11 +70,16 @@ public final class LiveAggregates {
             "{\"count\":0,\"basket\":null,\"largest\":null}"),
         () -> values(client, "spending", "1", "2", "3"));
     await(
-        List.of("{\"orders\":2}"),
+        List.of("{\"orders\":2,\"rest\":\"10.40\"}"),
         () ->
             client.namespace("spenders").get(Key.of("1")).stream()
                 .map(one -> one.valueUtf8())
                 .toList());
+
+    var view = client.definitions().get("View", "spenders").serving().orElseThrow();
+    assertEquals(
+        "{orders: integer, rest: decimal}",
+        StoredTypes.of(view.types()).orElseThrow().results().row().toString());
 
     await(
         List.of("leaves"),

@@ -272,7 +272,8 @@ public record AggregateSpec(
                   + " rows of the table in 'from' are aggregated");
       if (!spec.hasKey("over") && !spec.isDescribing()) {
         spec.problem(
-            "over", "missing: list windows such as [1h, 1d], or set 'from' to aggregate a table");
+            "over",
+            "missing: list windows such as [1h, 1d] or [all], or set 'from' to aggregate a table");
       }
       List<SessionValue> values = values(spec, Expressions.EVENT, true);
       Set<String> names = new LinkedHashSet<>(usual);

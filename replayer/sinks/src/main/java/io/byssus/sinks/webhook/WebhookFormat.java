@@ -1,9 +1,11 @@
 package io.byssus.sinks.webhook;
 
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import io.byssus.expressions.CelExpression;
 import io.byssus.expressions.ExpressionTree;
 import io.byssus.expressions.JsonValues;
+import io.byssus.expressions.ValueType;
 import io.byssus.model.Limits;
 import io.byssus.sinks.WebhookSpec;
 import io.byssus.sinks.delivery.Change;
@@ -54,9 +56,30 @@ final class WebhookFormat implements TrackerFormat {
   @Override
   public void prepare() {
     if (!expressions.isEmpty()) {
-      type = types.get();
+      type =
+          types
+              .get()
+              .map(
+                  table ->
+                      new TableType(
+                          (ValueType.Row) withoutIntegers(table.row()),
+                          table.key(),
+                          table.mutable()));
       template = Optional.of(new ExpressionTree(expressions, this::compile));
     }
+  }
+
+  /**
+   * Receivers rely on calculations with a BIGINT giving a decimal string, as those without types
+   * do.
+   */
+  private static ValueType withoutIntegers(ValueType type) {
+    if (type instanceof ValueType.Row row) {
+      return new ValueType.Row(Maps.transformValues(row.fields(), WebhookFormat::withoutIntegers));
+    } else if (type instanceof ValueType.ListOf) {
+      return new ValueType.ListOf(withoutIntegers(type.item()));
+    }
+    return type.equals(ValueType.INTEGER) ? ValueType.UNKNOWN : type;
   }
 
   private CelExpression compile(String text) {

@@ -7,11 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.byssus.expressions.ValueType;
 import io.byssus.sinks.delivery.Change;
 import io.byssus.sinks.delivery.Delivery;
 import io.byssus.sinks.tracking.TrackerPlan;
 import io.byssus.sinks.tracking.TrackerStep;
 import io.byssus.tables.ControlRecords;
+import io.byssus.tables.RowKey;
+import io.byssus.tables.TableRecord;
 import io.byssus.tables.types.TableType;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -233,5 +236,26 @@ class WebhookFormatTest {
     var format = new WebhookFormat(body, dropsUntil, () -> Optional.of(TableType.UNKNOWN));
     format.prepare();
     return format;
+  }
+
+  @Test
+  void aBodyComputesWithTheTypesOfItsRow() {
+    var columns =
+        ValueType.Row.UNTYPED
+            .with("id", ValueType.INTEGER)
+            .with("zip", ValueType.TEXT)
+            .with("total", ValueType.decimal(2));
+    var format =
+        new WebhookFormat(
+            Map.of("n", List.of("row.id + 1", "row.zip + row.zip", "row.total + 0.2")),
+            false,
+            () -> Optional.of(new TableType(columns, List.of(), true)));
+    format.prepare();
+    var row = ByteString.copyFromUtf8("{\"id\":\"7\",\"zip\":\"10\",\"total\":987654321098765.43}");
+
+    var written = new TableRecord.Written(new RowKey("7", ""), row, Optional.empty());
+    assertEquals(
+        "{\"n\":[\"8\",\"1010\",987654321098765.63]}",
+        format.output(written, new byte[0], new byte[0]).orElseThrow().toStringUtf8());
   }
 }

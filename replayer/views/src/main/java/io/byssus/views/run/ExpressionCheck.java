@@ -44,6 +44,11 @@ final class ExpressionCheck {
     checkDocument(spec.document(), spec);
     if (layout.types().isEmpty()) {
       checkReleasedRules(spec);
+    } else if (!spec.root().isDerived() && layout.types().get(spec.root()).key().isEmpty()) {
+      warnings.add(
+          "the documents have no column types, because the database did not respond when the view"
+              + " was built, so a rebuild is recommended. "
+              + REBUILD);
     }
   }
 

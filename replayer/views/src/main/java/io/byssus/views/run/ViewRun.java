@@ -270,10 +270,9 @@ public final class ViewRun implements GenerationRun {
       layout = generation.typed() ? layout.with(catalog.types(types::results)) : layout;
     } catch (IOException e) {
       boolean calculates = !spec.where().equals("true") || !spec.document().isEmpty();
-      if ((generation.typed() || (calculates && format >= ViewCatalog.FORMAT_OF_NUMBERS))
-          && spec.joins().isEmpty()) {
+      if (calculates && format >= ViewCatalog.FORMAT_OF_NUMBERS && spec.joins().isEmpty()) {
         throw new IllegalStateException(
-            "waiting for the database, because the view depends on its column types: "
+            "waiting for the database, because the view's expressions depend on its column types: "
                 + e.getMessage(),
             e);
       }
@@ -285,6 +284,10 @@ public final class ViewRun implements GenerationRun {
             e);
       }
       layout = ViewCatalog.uncheckedLayout(spec, format);
+      layout =
+          generation.typed()
+              ? layout.with(Map.of(spec.root(), TableType.of(Table.ABSENT)))
+              : layout;
       problems.warn(
           "the view's columns and keys were not checked because the database did not respond: "
               + e.getMessage());
