@@ -11,6 +11,7 @@ from ._errors import (
     SessionLostError,
     UnavailableError,
 )
+from ._json import dumps
 from ._records import Consistency, Key, Namespace, Record
 from ._signals import Signal, Signals, UserSignals
 from ._subscriptions import Batch, Change, Subscription
@@ -38,4 +39,5 @@ __all__ = [
     "UnavailableError",
     "UserSignals",
     "View",
+    "dumps",
 ]

@@ -27,6 +27,7 @@ class Client:
         token: str | Callable[[], str] | None = None,
         timeout: float = 10,
         session: str = "",
+        exact_numbers: bool = False,
     ) -> None:
         """Connects on first use.
 
@@ -36,6 +37,7 @@ class Client:
             token: An API or OIDC token, or a function that returns the current one.
             timeout: The seconds that a call may take with its retries.
             session: Another client's `session`, to read its writes.
+            exact_numbers: Whether JSON numbers with a fraction or an exponent are Decimal instead of float.
         """
         addresses = endpoints.replace(",", " ").split() if isinstance(endpoints, str) else list(endpoints)
         if not addresses or any("/" in each or not each.rpartition(":")[2].isdigit() for each in addresses):
@@ -46,7 +48,8 @@ class Client:
             raise ValueError(f"timeout must be above 0 and at most {_MAX_TIMEOUT} seconds, got {timeout}")
         self._connection = Connection(addresses, ca_file, token, timeout)
         self._session = Session(self._connection, session)
-        self.signals = Signals(self._connection)
+        self._exact_numbers = exact_numbers
+        self.signals = Signals(self._connection, exact_numbers)
 
     def __enter__(self) -> "Client":
         return self
@@ -64,10 +67,10 @@ class Client:
         return self._session.text()
 
     def namespace(self, name: str, *, consistency: Consistency | None = None) -> Namespace:
-        return Namespace(self._connection, self._session, name, consistency)
+        return Namespace(self._connection, self._session, name, consistency, self._exact_numbers)
 
     def view(self, name: str) -> View:
-        return View(self._connection, name)
+        return View(self._connection, name, self._exact_numbers)
 
     def subscribe(
         self,
@@ -86,4 +89,6 @@ class Client:
             tables=many("tables", tables),
             key_prefix=key_prefix,
         )
-        return Subscription(self._connection, "changes.v1.ChangeService/Subscribe", request)
+        return Subscription(
+            self._connection, "changes.v1.ChangeService/Subscribe", request, self._exact_numbers
+        )

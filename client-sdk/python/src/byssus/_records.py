@@ -1,6 +1,5 @@
 """Namespaces and their records."""
 
-import json
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from datetime import datetime, timedelta
@@ -8,6 +7,7 @@ from typing import Any, Literal, get_args
 
 from ._connection import Connection
 from ._errors import ByssusError, InvalidRequestError, SessionLostError, UnavailableError
+from ._json import loads
 from ._session import Session
 from ._values import Text, from_millis, many, to_bytes
 from .kv.v1 import kv_pb2 as kv
@@ -27,26 +27,34 @@ class Record:
     value: bytes
     version: int
     expires: datetime | None
+    # Not a field, so it does not affect comparisons or dataclasses.asdict.
+    _exact_numbers = False
 
     @property
     def text(self) -> str:
         return self.value.decode()
 
     def json(self) -> Any:
-        return json.loads(self.value)
+        return loads(self.value, self._exact_numbers)
 
 
 class Namespace:
     """A table of records. Reads include this client's writes, unless they are `eventual`."""
 
     def __init__(
-        self, connection: Connection, session: Session, name: str, consistency: Consistency | None
+        self,
+        connection: Connection,
+        session: Session,
+        name: str,
+        consistency: Consistency | None,
+        exact_numbers: bool = False,
     ) -> None:
         if consistency not in (None, *get_args(Consistency)):
             raise ValueError(f"consistency must be one of {get_args(Consistency)}, got {consistency!r}")
         self.name = name
         self._connection = connection
         self._session = session
+        self._exact_numbers = exact_numbers
         self._options = kv.ReadOptions(consistency=consistency.upper() if consistency else None)
 
     def get(self, key: Key) -> Record | None:
@@ -54,7 +62,7 @@ class Namespace:
         found = self._connection.retry(
             lambda timeout: self._session.read("Get", request, kv.GetResponse, timeout)
         )
-        return _record(request.key.sort_key, found.record) if found.HasField("record") else None
+        return self._record(request.key.sort_key, found.record) if found.HasField("record") else None
 
     def get_many(self, keys: Iterable[Key]) -> dict[Key, Record]:
         """Reads any number of records, not from one snapshot. Absent ones are omitted."""
@@ -68,7 +76,7 @@ class Namespace:
             unread = []
             for key, sent, result in zip(some, request.keys, results, strict=True):
                 if result.HasField("record"):
-                    records[key] = _record(sent.sort_key, result.record)
+                    records[key] = self._record(sent.sort_key, result.record)
                 elif result.HasField("error"):
                     unread.append(key)
             if len(unread) == len(some):
@@ -94,7 +102,7 @@ class Namespace:
 
         while True:
             page = self._connection.retry(read_page)
-            yield from (_record(each.sort_key, each) for each in page.records)
+            yield from (self._record(each.sort_key, each) for each in page.records)
             if not page.next_page_token:
                 return
             scan.page_token = page.next_page_token
@@ -142,6 +150,13 @@ class Namespace:
         )
         return self._session.write("Increment", request, idempotency_key).sums[0]
 
+    def _record(self, sort_key: bytes, stored: kv.Record | kv.ScanRecord) -> Record:
+        expires = from_millis(stored.expires_ms) if stored.expires_ms else None
+        record = Record(sort_key, stored.value, stored.version, expires)
+        if self._exact_numbers:
+            object.__setattr__(record, "_exact_numbers", True)
+        return record
+
     def _error(self, error: Any) -> ByssusError:
         """Converts a kv.KeyError, which the generated type hints confuse with the built-in class."""
         if error.reason == "SESSION_LOST":
@@ -154,12 +169,6 @@ class Namespace:
 def to_key(key: Key) -> kv.Key:
     partition, sort = key if isinstance(key, tuple) else (key, "")
     return kv.Key(partition_key=to_bytes(partition), sort_key=to_bytes(sort))
-
-
-def _record(sort_key: bytes, stored: kv.Record | kv.ScanRecord) -> Record:
-    return Record(
-        sort_key, stored.value, stored.version, from_millis(stored.expires_ms) if stored.expires_ms else None
-    )
 
 
 def _condition(version: int | None) -> log.Condition | None:

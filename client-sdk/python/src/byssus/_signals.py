@@ -1,14 +1,15 @@
 """Events, and what is computed from them."""
 
-import json
 import logging
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from datetime import datetime
+from decimal import Decimal
 from typing import Any
 
 from ._connection import Connection
 from ._errors import IndeterminateError, UnavailableError
+from ._json import dumps, loads
 from ._values import from_millis, many, to_bytes, to_millis
 from .access.v1 import access_pb2 as access
 from .signals.v1 import signals_pb2 as signals
@@ -37,15 +38,16 @@ class UserSignals:
 class Signals:
     """Signals, sessions, segments and aggregates."""
 
-    def __init__(self, connection: Connection) -> None:
+    def __init__(self, connection: Connection, exact_numbers: bool = False) -> None:
         self._connection = connection
+        self._exact_numbers = exact_numbers
 
     def send(self, topic: str, events: Iterable[Mapping[str, Any]]) -> None:
-        """Writes any number of events. A datetime becomes milliseconds since 1970.
+        """Writes any number of events. A datetime becomes milliseconds since 1970, and a Decimal a number.
 
         It does not retry, because only events with ids are deduplicated. After an error, some may be stored.
         """
-        texts = (json.dumps(event, allow_nan=False, default=_to_json) for event in many("events", events))
+        texts = map(dumps, many("events", events))
         # Selects a dispatcher that responds, before anything can be stored.
         self._connection.read("access.v1.AccessService/WhoAmI", access.WhoAmIRequest(), access.WhoAmIResponse)
         for chunk in _chunks(texts):
@@ -60,7 +62,7 @@ class Signals:
     def query(
         self,
         name: str,
-        user: str | int,
+        user: str | int | Decimal,
         *,
         start: datetime | None = None,
         stop: datetime | None = None,
@@ -81,11 +83,14 @@ class Signals:
             _log.warning("%s", warning)
         found = response.results[0]
         return UserSignals(
-            [Signal(from_millis(each.time_ms), each.id, json.loads(each.value)) for each in found.results],
+            [
+                Signal(from_millis(each.time_ms), each.id, loads(each.value, self._exact_numbers))
+                for each in found.results
+            ],
             found.more,
         )
 
-    def values(self, aggregate: str, keys: Iterable[str | int]) -> list[dict[str, Any]]:
+    def values(self, aggregate: str, keys: Iterable[str | int | Decimal]) -> list[dict[str, Any]]:
         """Reads an aggregate's current values for any number of keys, in their order."""
         rows = []
         for chunk in _chunks(to_bytes(key).decode() for key in many("keys", keys)):
@@ -95,16 +100,8 @@ class Signals:
             ).results:
                 if each.stale:
                     _log.warning("The windows of %s for %r end before this call", aggregate, each.key)
-                rows.append(json.loads(each.values))
+                rows.append(loads(each.values, self._exact_numbers))
         return rows
-
-
-def _to_json(value: Any) -> Any:
-    if isinstance(value, datetime):
-        return to_millis(value)
-    if isinstance(value, Mapping):
-        return dict(value)
-    raise TypeError(f"an event cannot contain a {type(value).__name__}; convert it to text or a number")
 
 
 def _chunks(texts: Iterable[str]) -> Iterator[list[str]]:

@@ -1,6 +1,5 @@
 """Streams of changes that resume after a failure."""
 
-import json
 import logging
 import threading
 from collections.abc import Iterator
@@ -12,6 +11,7 @@ import grpc
 
 from ._connection import Connection, backoff
 from ._errors import PermissionDeniedError, UnavailableError
+from ._json import loads
 from ._values import from_millis
 from .changes.v1 import changes_pb2 as changes
 from .views.v1 import views_pb2 as views
@@ -54,10 +54,12 @@ class Subscription(Iterator[Batch]):
         connection: Connection,
         method: str,
         request: changes.SubscribeRequest | views.WatchDocumentsRequest,
+        exact_numbers: bool = False,
     ) -> None:
         self._connection = connection
         self._method = f"/byssus.{method}"
         self._request = request
+        self._exact_numbers = exact_numbers
         self._closed = threading.Event()
         self._channel: Any = None
         self._call: Any = None
@@ -106,7 +108,9 @@ class Subscription(Iterator[Batch]):
                 _log.warning("%s", warning)
             self._request.cursor = response.cursor
             if response.changes:
-                return Batch([_change(each) for each in response.changes], response.cursor)
+                return Batch(
+                    [_change(each, self._exact_numbers) for each in response.changes], response.cursor
+                )
         self.close()
         raise StopIteration
 
@@ -133,8 +137,8 @@ class Subscription(Iterator[Batch]):
             raise UnavailableError("the dispatcher ended the stream", "SHUTTING_DOWN") from None
 
 
-def _change(raw: changes.Change) -> Change:
-    key, before, after = (json.loads(text or "null") for text in (raw.key, raw.before, raw.after))
+def _change(raw: changes.Change, exact_numbers: bool) -> Change:
+    key, before, after = (loads(text or "null", exact_numbers) for text in (raw.key, raw.before, raw.after))
     is_event = not (raw.snapshot or raw.replayed or raw.kind == changes.SNAPSHOT_ENDED)
     return Change(
         changes.ChangeKind.Name(raw.kind),

@@ -2,17 +2,19 @@
 
 from collections.abc import Iterable
 from datetime import datetime, timedelta, timezone
+from decimal import Decimal
 from numbers import Integral
 from typing import TypeVar
 
 from ._errors import InvalidRequestError
 
-Text = str | bytes | int
+Text = str | bytes | int | Decimal
 T = TypeVar("T")
 
 _EPOCH = datetime.fromtimestamp(0, timezone.utc)
 _MILLISECOND = timedelta(milliseconds=1)
 _MAX_MILLIS = (datetime.max.replace(tzinfo=timezone.utc) - _EPOCH) // _MILLISECOND
+_MAX_PLAIN_EXPONENT = 500
 
 
 def to_bytes(text: Text) -> bytes:
@@ -22,9 +24,16 @@ def to_bytes(text: Text) -> bytes:
         return text.encode()
     if isinstance(text, int | Integral) and not isinstance(text, bool):
         return b"%d" % text
+    if isinstance(text, Decimal):
+        return decimal_text(text).encode()
     raise TypeError(
-        f"expected str, bytes or int, got {type(text).__name__}; json.dumps converts other values"
+        f"expected str, bytes, int or Decimal, got {type(text).__name__}; byssus.dumps converts other values"
     )
+
+
+def decimal_text(number: Decimal) -> str:
+    """Avoids an exponent, with which the cluster would read the number as floating-point."""
+    return f"{number:f}" if abs(number.adjusted()) <= _MAX_PLAIN_EXPONENT else str(number)
 
 
 def many(name: str, items: Iterable[T]) -> Iterable[T]:

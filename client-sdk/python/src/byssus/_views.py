@@ -1,14 +1,16 @@
 """Documents of views."""
 
-import json
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
+from decimal import Decimal
 from typing import Any, Literal
 
 from ._connection import Connection, T
 from ._errors import ByssusError, UnavailableError
+from ._json import loads
 from ._records import Key, to_key
 from ._subscriptions import Start, Subscription
+from ._values import decimal_text
 from .changes.v1 import changes_pb2 as changes
 from .kv.v1 import kv_pb2 as kv
 from .views.v1 import views_pb2 as views
@@ -25,9 +27,10 @@ class Document:
 class View:
     """With `after`, a read first waits for database commits: "now", or a position for each change source."""
 
-    def __init__(self, connection: Connection, name: str) -> None:
+    def __init__(self, connection: Connection, name: str, exact_numbers: bool = False) -> None:
         self.name = name
         self._connection = connection
+        self._exact_numbers = exact_numbers
 
     def get(self, key: Key, *, after: After | None = None) -> Any:
         """Returns the parsed document, or None."""
@@ -39,15 +42,15 @@ class View:
             request = kv.GetRequest(namespace=self.name, key=to_key(key), options=options)
             return self._connection.read("kv.v1.KvService/Get", request, kv.GetResponse)
 
-        return json.loads(self._read_after(after, read).record.value or "null")
+        return loads(self._read_after(after, read).record.value or "null", self._exact_numbers)
 
     def find(
         self,
         index: str,
-        by: str | int | None = None,
+        by: str | int | Decimal | None = None,
         *,
-        start: str | float | None = None,
-        stop: str | float | None = None,
+        start: str | float | Decimal | None = None,
+        stop: str | float | Decimal | None = None,
         reverse: bool = False,
         after: After | None = None,
     ) -> Iterator[Document]:
@@ -56,7 +59,9 @@ class View:
             view=self.name, index=index, reverse=reverse, linearizable=after is not None
         )
         for field, value in (("by", by), ("from", start), ("to", stop)):
-            if value is not None:
+            if isinstance(value, Decimal):
+                setattr(request, field, decimal_text(value))
+            elif value is not None:
                 setattr(request, field, value if isinstance(value, str) else str(value).lower())
 
         def read(namespace_id: int) -> views.FindResponse:
@@ -66,7 +71,7 @@ class View:
         page = self._read_after(after, read)
         while True:
             yield from (
-                Document((each.partition_key, each.sort_key), json.loads(each.json))
+                Document((each.partition_key, each.sort_key), loads(each.json, self._exact_numbers))
                 for each in page.documents
             )
             if not page.next_page_token:
@@ -79,7 +84,9 @@ class View:
         request = views.WatchDocumentsRequest(
             view=self.name, cursor=cursor, start=start.upper(), key_prefix=key_prefix
         )
-        return Subscription(self._connection, "views.v1.ViewService/WatchDocuments", request)
+        return Subscription(
+            self._connection, "views.v1.ViewService/WatchDocuments", request, self._exact_numbers
+        )
 
     def _read_after(self, after: After | None, read: Callable[[int], T]) -> T:
         if after is None:

@@ -63,6 +63,7 @@ final class ClientSourcesTest {
         END
         byssus-python310 "$ROOT/client-sdk/python/tests/test_runtime.py"
         byssus-python "$ROOT/client-sdk/python/tests/test_runtime.py"
+        byssus-python310 "$ROOT/client-sdk/python/tests/test_numbers.py"
         """);
   }
 
