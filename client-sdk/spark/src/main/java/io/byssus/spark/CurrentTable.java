@@ -98,11 +98,11 @@ final class CurrentTable {
             .first();
     boolean sweeps = markers.getLong(0) > 0;
     // Replaced rows must not affect the types, because old changes can be applied again.
-    Map<String, String> fields = fieldsOf(outcomes(pending, sweeps));
+    Map<String, FieldType> fields = fieldsOf(outcomes(pending, sweeps));
     if (sweeps || !layout.hasAll(fields.keySet())) {
       declared.get().forEach(layout::declare);
     }
-    fields.forEach(layout::infer);
+    layout.infer(fields, () -> fieldsOf(table.read()));
     if (!layout.toJson().equals(stored)) {
       table.setProperty(LAYOUT, layout.toJson());
     }
@@ -130,7 +130,7 @@ final class CurrentTable {
     }
   }
 
-  private static Map<String, String> fieldsOf(Dataset<Row> rows) {
+  private static Map<String, FieldType> fieldsOf(Dataset<Row> rows) {
     return JsonFields.fields(rows.select("byssus_row").where("byssus_row is not null"));
   }
 

@@ -11,7 +11,6 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.apache.spark.api.java.function.MapPartitionsFunction;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Encoders;
@@ -21,9 +20,6 @@ import org.apache.spark.sql.types.StructType;
 
 /** Reads the JSON of keys and rows. */
 final class JsonFields {
-  /** The inferred type of a field that has only been null. */
-  static final String NULL = "void";
-
   private static final JsonFactory JSON = new JsonFactory();
   private static final int MAX_FIELDS = 5_000;
 
@@ -69,57 +65,39 @@ final class JsonFields {
     return values;
   }
 
-  /** The fields of a column of JSON objects, each with the narrowest type that holds its values. */
-  static Map<String, String> fields(Dataset<Row> objects) {
-    Map<String, String> fields = new LinkedHashMap<>();
+  /** The fields of a column of JSON objects, with the types of their values. */
+  static Map<String, FieldType> fields(Dataset<Row> objects) {
+    Map<String, FieldType> fields = new LinkedHashMap<>();
     objects
         .mapPartitions(
             (MapPartitionsFunction<Row, Row>) JsonFields::fieldsOfPartition,
-            Encoders.row(StructType.fromDDL("field string, type string")))
+            Encoders.row(
+                StructType.fromDDL("field string, type struct<" + FieldType.COLUMNS + ">")))
         .collectAsList()
-        .forEach(row -> fields.merge(row.getString(0), row.getString(1), JsonFields::wider));
+        .forEach(
+            row ->
+                fields.merge(
+                    row.getString(0), FieldType.fromRow(row.getStruct(1)), FieldType::wider));
     return fields;
   }
 
   private static Iterator<Row> fieldsOfPartition(Iterator<Row> objects) throws IOException {
-    Map<String, String> fields = new LinkedHashMap<>();
+    Map<String, FieldType> fields = new LinkedHashMap<>();
     while (objects.hasNext()) {
       try (JsonParser parser = JSON.createParser(objects.next().getString(0))) {
         parser.nextToken();
         while (parser.nextToken() == JsonToken.FIELD_NAME) {
           String field = parser.currentName();
-          String type = nextType(parser);
+          parser.nextToken();
           if (fields.size() < MAX_FIELDS || fields.containsKey(field)) {
-            fields.merge(field, type, JsonFields::wider);
+            fields.merge(field, FieldType.of(parser), FieldType::wider);
           }
           parser.skipChildren();
         }
       }
     }
     return fields.entrySet().stream()
-        .map(each -> RowFactory.create(each.getKey(), each.getValue()))
+        .map(each -> RowFactory.create(each.getKey(), each.getValue().toRow()))
         .iterator();
-  }
-
-  private static String nextType(JsonParser parser) throws IOException {
-    return switch (parser.nextToken()) {
-      case VALUE_NULL -> NULL;
-      case VALUE_TRUE, VALUE_FALSE -> "boolean";
-      case VALUE_NUMBER_INT ->
-          parser.getNumberType() == JsonParser.NumberType.BIG_INTEGER ? "string" : "bigint";
-      case VALUE_NUMBER_FLOAT -> "double";
-      default -> "string";
-    };
-  }
-
-  /** The type that holds the values of two inferred types. */
-  static String wider(String one, String other) {
-    if (one.equals(other) || other.equals(NULL)) {
-      return one;
-    }
-    if (one.equals(NULL)) {
-      return other;
-    }
-    return Set.of(one, other).equals(Set.of("bigint", "double")) ? "double" : "string";
   }
 }

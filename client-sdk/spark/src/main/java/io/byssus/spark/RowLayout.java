@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.apache.spark.sql.Column;
@@ -49,7 +50,11 @@ final class RowLayout {
    * @param declared its type in the database; empty if there is none
    * @param inferred the type of its JSON values so far
    */
-  private record Field(String column, String declared, String inferred) {}
+  private record Field(String column, String declared, String inferred) {
+    String widerType(FieldType added) {
+      return FieldType.parse(inferred).wider(added).sql();
+    }
+  }
 
   /** Restores the result of {@link #toJson}. The user's types take precedence over all others. */
   RowLayout(String json, Map<String, String> userTypes) {
@@ -82,10 +87,34 @@ final class RowLayout {
     update(name, field -> new Field(field.column, type, field.inferred));
   }
 
-  void infer(String name, String type) {
-    update(
-        name,
-        field -> new Field(field.column, field.declared, JsonFields.wider(field.inferred, type)));
+  /**
+   * Widens the inferred types for new rows.
+   *
+   * @param stored reads the types of the existing rows. It is called only if a column of numbers
+   *     changes its type, because the new type must also hold their digits
+   */
+  void infer(Map<String, FieldType> added, Supplier<Map<String, FieldType>> stored) {
+    Map<String, FieldType> existing =
+        added.entrySet().stream().anyMatch(each -> changesNumbers(each.getKey(), each.getValue()))
+            ? stored.get()
+            : Map.of();
+    added.forEach(
+        (name, type) -> {
+          FieldType all =
+              changesNumbers(name, type)
+                  ? type.wider(existing.getOrDefault(name, FieldType.NULL))
+                  : type;
+          update(name, field -> new Field(field.column, field.declared, field.widerType(all)));
+        });
+  }
+
+  private boolean changesNumbers(String name, FieldType added) {
+    Field field = fields.get(name);
+    return field != null
+        && field.declared.isEmpty()
+        && added.isNumber()
+        && FieldType.parse(field.inferred).isNumber()
+        && !field.widerType(added).equals(field.inferred);
   }
 
   boolean hasNameClash() {
@@ -99,7 +128,7 @@ final class RowLayout {
    * @param rebuilt if false, undeclared fields stay as they are, because their earlier values can
    *     return
    */
-  boolean narrow(Map<String, String> present, boolean rebuilt) {
+  boolean narrow(Map<String, FieldType> present, boolean rebuilt) {
     String before = toJson();
     present.forEach(
         (name, type) -> {
@@ -120,8 +149,9 @@ final class RowLayout {
           boolean inferred =
               field.declared.isEmpty()
                   && !userTypes.containsKey(name)
-                  && !type.equals(JsonFields.NULL);
-          fields.put(name, new Field(column, field.declared, inferred ? type : field.inferred));
+                  && !type.equals(FieldType.NULL);
+          fields.put(
+              name, new Field(column, field.declared, inferred ? type.sql() : field.inferred));
         });
     return !toJson().equals(before);
   }
@@ -137,7 +167,7 @@ final class RowLayout {
           change.apply(
               fields.containsKey(name)
                   ? fields.get(name)
-                  : new Field(freeName(name), "", JsonFields.NULL)));
+                  : new Field(freeName(name), "", FieldType.NULL.sql())));
     } else {
       log.warn(
           "Field {} is only in byssus_row, because its table has {} columns", name, MAX_COLUMNS);
@@ -170,7 +200,7 @@ final class RowLayout {
         (name, field) -> {
           String own =
               field.declared.isEmpty()
-                  ? field.inferred.replace(JsonFields.NULL, "string")
+                  ? field.inferred.replace(FieldType.NULL.sql(), "string")
                   : field.declared;
           Column text = try_element_at(col("texts"), lit(name));
           Column value = convert(text, DataType.fromDDL(userTypes.getOrDefault(name, own)));

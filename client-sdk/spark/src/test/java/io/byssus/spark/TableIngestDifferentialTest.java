@@ -98,6 +98,23 @@ final class TableIngestDifferentialTest {
   }
 
   @Test
+  void aColumnChangesItsTypeInsteadOfRoundingATotal() {
+    String name = "lake.tables.totals";
+    add(ChangeKind.WRITTEN, 0, "[1]", "{\"total\":0.125,\"n\":9007199254740993,\"x\":0.1}", 0);
+    load(name, Instant.now());
+    String huge = "1234567890".repeat(4) + ".43";
+    String row = "{\"total\":987654321098765.43,\"n\":0.5,\"x\":1.0E-7,\"huge\":" + huge + "}";
+    add(ChangeKind.WRITTEN, 0, "[2]", row, 0);
+    load(name, Instant.now());
+
+    assertEquals(
+        List.of(
+            "{0.125, 9007199254740993.0, 0.1, null}",
+            "{987654321098765.430, 0.5, 1.0E-7, " + huge + "}"),
+        select("total, n, x, huge", name));
+  }
+
+  @Test
   void maintenanceAndARebuildLeaveTheRightColumns() throws Exception {
     String name = "lake.tables.kept";
     var spark = Stage.session();
