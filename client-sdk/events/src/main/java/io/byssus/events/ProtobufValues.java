@@ -33,7 +33,16 @@ public final class ProtobufValues {
    * @throws IllegalArgumentException if it holds a time that is out of range
    */
   public static Map<String, Object> of(Message message) {
-    return new ProtobufValues(false).read(message);
+    return of(message, false);
+  }
+
+  /**
+   * As {@link #of(Message)}.
+   *
+   * @param exactDecimals whether a decimal with a fraction is a {@code BigDecimal}
+   */
+  public static Map<String, Object> of(Message message, boolean exactDecimals) {
+    return new ProtobufValues(exactDecimals).read(message);
   }
 
   Map<String, Object> read(Message message) {

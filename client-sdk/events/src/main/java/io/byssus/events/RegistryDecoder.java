@@ -81,7 +81,12 @@ public final class RegistryDecoder {
     return decode(record, json, false);
   }
 
-  private Object decode(byte[] record, Function<byte[], ?> json, boolean exactDecimals) {
+  /**
+   * As {@link #decode(byte[], Function)}.
+   *
+   * @param exactDecimals whether a decimal with a fraction is a {@code BigDecimal}
+   */
+  public Object decode(byte[] record, Function<byte[], ?> json, boolean exactDecimals) {
     if (!isFramed(record)) {
       return json.apply(record);
     }

@@ -82,11 +82,16 @@ public final class JsonValues {
    * @throws IllegalArgumentException if it is none
    */
   public static Object read(byte[] json) {
+    return read(json, false);
+  }
+
+  /** As {@link #read(byte[])}; if {@code exact}, with the numbers of {@link #readExact}. */
+  public static Object read(byte[] json, boolean exact) {
     try (JsonParser parser = JSON.createParser(json)) {
       if (parser.nextToken() == null) {
         throw new IllegalArgumentException("it is not JSON: it is empty");
       }
-      return value(parser, 0, false);
+      return value(parser, 0, exact);
     } catch (IOException e) {
       throw invalid(e);
     }

@@ -93,9 +93,9 @@ public final class ProtobufEvents {
    *
    * @throws IllegalArgumentException where it is none of the type
    */
-  public Map<String, Object> read(byte[] message) {
+  public Map<String, Object> read(byte[] message, boolean exactDecimals) {
     try {
-      return ProtobufValues.of(DynamicMessage.parseFrom(type, message));
+      return ProtobufValues.of(DynamicMessage.parseFrom(type, message), exactDecimals);
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalArgumentException(
           "it is not a valid " + type.getFullName() + ": " + e.getMessage(), e);

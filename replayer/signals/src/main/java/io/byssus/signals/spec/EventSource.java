@@ -235,11 +235,14 @@ public record EventSource(
         other);
   }
 
-  /** Reads an event's JSON. Its fractions are doubles for a plug-in, whose interface says so. */
+  /** Whether fractions are read without rounding. A plug-in's interface promises doubles. */
+  public boolean isExact() {
+    return type.isPresent() && function.isEmpty();
+  }
+
+  /** Reads an event's JSON. */
   public Map<String, Object> parse(byte[] json) {
-    return type.isPresent() && function.isEmpty()
-        ? JsonValues.readExact(json)
-        : JsonValues.readObject(json);
+    return isExact() ? JsonValues.readExact(json) : JsonValues.readObject(json);
   }
 
   /** Whether an event can belong to another user than the result from which it was read. */

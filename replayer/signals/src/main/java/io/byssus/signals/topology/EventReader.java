@@ -284,7 +284,8 @@ final class EventReader {
       return source.parse(value);
     }
     if (registry.isPresent()) {
-      if (registry.get().decode(value, source::parse) instanceof Map<?, ?> fields) {
+      if (registry.get().decode(value, source::parse, source.isExact())
+          instanceof Map<?, ?> fields) {
         return (Map<String, Object>) fields;
       }
       throw new BadEventException("its schema is not a record with named fields");
@@ -294,16 +295,19 @@ final class EventReader {
           "it appears to start with a Schema Registry schema id; set schemaRegistry in the"
               + " definition");
     }
-    return protobuf.isPresent() ? protobuf.get().read(value) : source.parse(value);
+    return protobuf.isPresent()
+        ? protobuf.get().read(value, source.isExact())
+        : source.parse(value);
   }
 
   /** Not on first use: within an expression, an unavailable registry would fail the event. */
   private Optional<Object> decodeKey(byte[] key) {
+    boolean exact = source.type().isPresent();
     return key != null
             && registry.isPresent()
             && source.registry().orElseThrow().keys()
             && RegistryDecoder.isFramed(key)
-        ? Optional.of(registry.get().decode(key, JsonValues::read))
+        ? Optional.of(registry.get().decode(key, json -> JsonValues.read(json, exact), exact))
         : Optional.empty();
   }
 

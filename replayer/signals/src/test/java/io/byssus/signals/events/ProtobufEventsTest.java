@@ -14,6 +14,7 @@ import com.google.protobuf.TextFormat;
 import com.google.protobuf.TimestampProto;
 import io.byssus.expressions.JsonValues;
 import io.byssus.signals.spec.ProtobufType;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,7 +65,8 @@ final class ProtobufEventsTest {
   }
 
   private static String json(ProtobufEvents events, DynamicMessage message) {
-    return new String(JsonValues.write(events.read(message.toByteArray())), StandardCharsets.UTF_8);
+    return new String(
+        JsonValues.write(events.read(message.toByteArray(), true)), StandardCharsets.UTF_8);
   }
 
   @Test
@@ -87,7 +89,33 @@ final class ProtobufEventsTest {
     assertEquals(
         "{\"id\":0,\"state\":\"OPEN\",\"items\":[],\"hash\":\"\"}",
         json(events, DynamicMessage.getDefaultInstance(order)));
-    assertThrows(IllegalArgumentException.class, () -> events.read(new byte[] {7}));
+    assertThrows(IllegalArgumentException.class, () -> events.read(new byte[] {7}, true));
+  }
+
+  @Test
+  void aDecimalIsExactOnRequest() throws Exception {
+    var file =
+        TextFormat.parse(
+            """
+            name: "decimal.proto" package: "confluent.type" syntax: "proto3"
+            message_type {
+              name: "Decimal"
+              field { name: "value" number: 1 type: TYPE_BYTES label: LABEL_OPTIONAL }
+              field { name: "scale" number: 3 type: TYPE_INT32 label: LABEL_OPTIONAL }
+            }
+            message_type {
+              name: "Payment"
+              field { name: "amount" number: 1 type: TYPE_MESSAGE type_name: "Decimal" label: LABEL_OPTIONAL }
+            }
+            """,
+            FileDescriptorProto.class);
+    Files.write(
+        plugins.resolve("pay.desc"),
+        FileDescriptorSet.newBuilder().addFile(file).build().toByteArray());
+    ProtobufEvents events = events("pay.desc", "confluent.type.Payment");
+    byte[] payment = {0x0a, 5, 0x0a, 1, 10, 0x18, 2};
+    assertEquals(new BigDecimal("0.10"), events.read(payment, true).get("amount"));
+    assertEquals(0.1, events.read(payment, false).get("amount"));
   }
 
   @Test

@@ -13,6 +13,8 @@ import io.byssus.signals.spec.SignalKey;
 import io.byssus.tables.TableRecord;
 import io.byssus.testkit.FakeSchemaRegistry;
 import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -181,6 +183,35 @@ final class EventReaderTest {
       byte[] newer = FakeSchemaRegistry.frame(registry.register("JSON", "{}"), json);
       assertThrows(StreamsException.class, () -> trial.add("b", key, newer));
       assertEquals(List.of(), trial.problems());
+    }
+  }
+
+  @Test
+  @Tag("integration")
+  void decimalsOfARegistryKeepTheirDigits() throws IOException {
+    String decimal = "{'type':'bytes','logicalType':'decimal','precision':20,'scale':2}";
+    String record =
+        "{'type':'record','name':'Payment','fields':[{'name':'n','type':" + decimal + "}]}";
+    byte[] unscaled = BigInteger.valueOf(98765432109876543L).toByteArray();
+    byte[] avro =
+        ByteBuffer.allocate(1 + unscaled.length)
+            .put((byte) (2 * unscaled.length))
+            .put(unscaled)
+            .array();
+    String spec =
+        "{topic: a, user: '1', time: '0', value: '[event.n, kafka.key.n]', schemaRegistry: {url: '%s', keys: true}}";
+    try (var registry = new FakeSchemaRegistry();
+        var trial = trial(spec.formatted(registry.url()))) {
+      byte[] framed =
+          FakeSchemaRegistry.frame(registry.register("AVRO", record.replace('\'', '"')), avro);
+      byte[] json =
+          FakeSchemaRegistry.frame(
+              registry.register("JSON", "{}"), bytes("{\"n\":987654321098765.43}"));
+      trial.add("a", framed, framed);
+      trial.add("a", json, json);
+      String result =
+          "1 1970-01-01T00:00:00.000Z/0-%d {\"value\":[987654321098765.43,987654321098765.43]}";
+      assertEquals(List.of(result.formatted(0), result.formatted(1)), results(trial));
     }
   }
 
