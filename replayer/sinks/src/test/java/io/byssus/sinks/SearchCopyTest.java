@@ -70,6 +70,42 @@ final class SearchCopyTest {
                 .getMessage()
                 .contains("closed"));
       }
+      assertTotalsNeedAMapping(server);
     }
+  }
+
+  /** The limits that the manual's page on types names. */
+  private static void assertTotalsNeedAMapping(OpenSearchServer server) {
+    List<String> totals =
+        List.of("0", "987654321098765.43", "9".repeat(40), "9".repeat(40) + ".43", "\"NaN\"");
+    assertEquals(totals.subList(0, 2), stored(server, "dynamic", Map.of(), totals));
+    var total = Map.of("type", "double", "ignore_malformed", true);
+    assertEquals(totals, stored(server, "mapped", Map.of("total", total), totals));
+  }
+
+  /** Writes each total as a document, and returns those that the index has. */
+  private static List<String> stored(
+      OpenSearchServer server, String alias, Map<String, Object> fields, List<String> totals) {
+    String index = alias + "-1";
+    server.ask(
+        "PUT",
+        "/" + index,
+        Map.of("aliases", Map.of(alias, Map.of()), "mappings", Map.of("properties", fields)));
+    List<RowChange> changes = new ArrayList<>();
+    for (String total : totals) {
+      RowKey key = RowKey.of(List.of(total));
+      var row = ByteString.copyFromUtf8("{\"total\":" + total + "}");
+      changes.add(
+          new RowChange(
+              key, new TableRecord.Written(key, row, Optional.empty()), 1, ByteString.EMPTY, 0));
+    }
+    new SearchIndex(server, index, alias, false).write(changes).join();
+    List<String> stored = new ArrayList<>();
+    try (var copy = new SearchCopy(server, index)) {
+      copy.read(
+          changes.stream().map(RowChange::key).toList(),
+          (key, row) -> stored.add(row.toStringUtf8().replaceAll("\\{\"total\":|}", "")));
+    }
+    return stored;
   }
 }
