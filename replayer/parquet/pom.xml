@@ -13,7 +13,7 @@
 
   <artifactId>byssus-parquet</artifactId>
   <name>replayer/parquet</name>
-  <description>Reads Parquet files for signal histories and imports</description>
+  <description>Reads Parquet files for signal histories and imports, and writes training sets</description>
 
   <properties>
     <maven.compiler.compilerId>javac-with-errorprone</maven.compiler.compilerId>

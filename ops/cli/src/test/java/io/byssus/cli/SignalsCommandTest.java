@@ -110,6 +110,21 @@ class SignalsCommandTest {
   }
 
   @Test
+  void aTestPrintsTheWarningsOfApply() throws IOException {
+    Path definition =
+        Files.writeString(
+            folder.resolve("s.yaml"),
+            "{apiVersion: byssus/v1, kind: Session, metadata: {name: s},"
+                + " spec: {topic: t, windows: {size: 1d}, timeZone: Europe/Oslo}}");
+    String events = Files.writeString(folder.resolve("e"), "").toString();
+    assertEquals(
+        ExitCodes.OK,
+        command.execute(
+            List.of("signals", "test", "-f", definition.toString(), "--events", events)));
+    assertError("warning: Session s: 'windows' are aligned to UTC");
+  }
+
+  @Test
   void aMisspeltTopicOfSampleEventsIsNamed() throws IOException {
     Path definition =
         Files.writeString(

@@ -31,13 +31,13 @@ public record ColumnOptions(
     valueFields = List.copyOf(valueFields);
   }
 
-  /** The options of an input that must have two columns. */
-  public static ColumnOptions ofKey(String first, String second) {
+  /** The options of an input that must have these columns, of which there is at least one. */
+  static ColumnOptions requiring(List<String> columns) {
     return new ColumnOptions(
-        Optional.of(Template.ofField(first)),
-        Optional.of(Template.ofField(second)),
+        Optional.of(Template.ofField(columns.get(0))),
         Optional.empty(),
-        List.of(),
+        Optional.empty(),
+        columns,
         Optional.empty(),
         Optional.empty());
   }

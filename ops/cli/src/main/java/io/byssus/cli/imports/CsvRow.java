@@ -2,6 +2,8 @@ package io.byssus.cli.imports;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
@@ -69,6 +71,27 @@ record CsvRow(long line, List<String> cells, CsvTable table) implements Row {
       }
     }
     return object(named);
+  }
+
+  /**
+   * The whole row. A column without a name, such as pandas' index, gets the name that Spark gives
+   * it.
+   */
+  ObjectNode withAllColumns() throws BadRowException {
+    ObjectNode object = JsonNodeFactory.instance.objectNode();
+    for (int i = 0; i < table.names().size(); i++) {
+      String name = table.names().get(i);
+      if (!name.isEmpty()) {
+        object.put(name, content(name));
+      } else if (!cells.get(i).isBlank()) {
+        String given = "_c" + i;
+        while (table.index(given) != null) {
+          given += "_";
+        }
+        object.put(given, table.content(cells.get(i)));
+      }
+    }
+    return object;
   }
 
   @Override

@@ -17,7 +17,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -74,7 +73,7 @@ public final class ImportInput implements AutoCloseable {
     return Optional.of(new ImportInput(rows, StandardCharsets.UTF_8, rows, columns));
   }
 
-  private static byte[] signature(Path path) throws IOException {
+  static byte[] signature(Path path) throws IOException {
     try (FileChannel file = FileChannel.open(path)) {
       ByteBuffer start = ByteBuffer.allocate(ParquetFile.SIGNATURE_BYTES);
       file.read(start, 0);
@@ -184,48 +183,8 @@ public final class ImportInput implements AutoCloseable {
     return new RecordReader(rows, new RecordMapping(columns, rows.columns(), rule), rejected);
   }
 
-  /**
-   * A whole row, with the contents of two of its columns.
-   *
-   * @param place identifies it in a message
-   * @param json all fields as one object
-   */
-  public record KeyedRow(
-      String place, String first, String second, Collection<String> fields, String json) {}
-
-  /**
-   * Reads the next row instead of {@link #records}; empty at the end.
-   *
-   * @throws BadRowException if it cannot be read, or has no value in one of the two columns
-   */
-  public Optional<KeyedRow> next(String first, String second) throws IOException, BadRowException {
-    try {
-      Row row = rows.next().orElse(null);
-      return row == null
-          ? Optional.empty()
-          : Optional.of(
-              new KeyedRow(
-                  rows.place(row.line()),
-                  cell(row, first),
-                  cell(row, second),
-                  row.fields(),
-                  new String(row.object(), StandardCharsets.UTF_8)));
-    } catch (BadRowException e) {
-      throw e.placedIn(rows);
-    }
-  }
-
-  private String cell(Row row, String column) throws BadRowException {
-    byte[] content = row.bytes(rows.columns().find(column).orElse(column));
-    if (content == null || content.length == 0) {
-      throw new BadRowException(
-          row.line(),
-          "it has no value in the column "
-              + column
-              + "; its columns are "
-              + String.join(", ", row.fields()));
-    }
-    return new String(content, StandardCharsets.UTF_8);
+  RowReader rows() {
+    return rows;
   }
 
   /** What must stand before rejected rows, so that they can be imported like this input. */

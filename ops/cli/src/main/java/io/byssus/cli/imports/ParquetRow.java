@@ -24,10 +24,12 @@ import java.util.Map;
  * A Parquet row, converted to a JSON line. It therefore maps to a record as a JSON line does, and a
  * rejected row can be corrected in a text editor.
  *
+ * @param values as the file has them
  * @param problems for each column that has no exact JSON form, the reason. It rejects the row only
  *     if the record uses that column.
  */
-record ParquetRow(JsonRow json, Map<String, String> problems) implements Row {
+record ParquetRow(JsonRow json, Map<String, Object> values, Map<String, String> problems)
+    implements Row {
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
   private static final double MAX_WITHOUT_EXPONENT = 1e21;
 
@@ -45,7 +47,7 @@ record ParquetRow(JsonRow json, Map<String, String> problems) implements Row {
           }
           object.set(binary ? name + JsonRow.BASE64 : name, column.node(value));
         });
-    return new ParquetRow(new JsonRow(number, object, object.toString()), problems);
+    return new ParquetRow(new JsonRow(number, object, object.toString()), values, problems);
   }
 
   @Override

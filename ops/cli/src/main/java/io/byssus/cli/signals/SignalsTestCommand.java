@@ -10,7 +10,10 @@ import io.byssus.cli.core.Subcommand;
 import io.byssus.cli.text.DisplayWidth;
 import io.byssus.cli.text.Table;
 import io.byssus.cluster.ThrowAwayFolder;
+import io.byssus.definitions.DefinitionKind;
+import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.yaml.CheckedDefinition;
+import io.byssus.definitions.yaml.DefinitionKinds;
 import io.byssus.signals.events.EventPlugins;
 import io.byssus.signals.events.HistoryFile;
 import io.byssus.signals.spec.EventSpec;
@@ -35,7 +38,7 @@ import picocli.CommandLine.Option;
     name = "test",
     description = {
       "Runs definitions on sample events, without a cluster.",
-      "Prints the resulting signals, segments, sessions and aggregates.",
+      "Prints the resulting signals, segments, sessions and aggregates, and the warnings that 'apply' would print for these files.",
       "Exit code 1 if an event could not be read."
     },
     footer = {
@@ -113,9 +116,20 @@ final class SignalsTestCommand extends Subcommand {
     if (!files.given()) {
       throw usage("no definition file was given; use -f FILE");
     }
-    return files.definitions(streams.in()).stream()
-        .filter(definition -> definition.spec() instanceof EventSpec)
-        .toList();
+    List<CheckedDefinition> all = files.definitions(streams.in());
+    Map<DefinitionName, Object> specs = new HashMap<>();
+    all.forEach(definition -> specs.put(definition.name(), definition.spec()));
+    all.forEach(definition -> warn(definition, specs));
+    return all.stream().filter(definition -> definition.spec() instanceof EventSpec).toList();
+  }
+
+  /** Prints the warnings of {@code apply} that do not depend on a cluster. */
+  @SuppressWarnings("unchecked") // The kind has read the spec.
+  private void warn(CheckedDefinition definition, Map<DefinitionName, Object> specs) {
+    var kind = (DefinitionKind<Object>) DefinitionKinds.byName().get(definition.name().kind());
+    for (String warning : kind.warnings(definition.spec(), specs)) {
+      streams.err().println("warning: " + definition.name() + ": " + warning);
+    }
   }
 
   private Map<String, List<byte[]>> read(List<CheckedDefinition> definitions) throws IOException {

@@ -5,21 +5,13 @@ import com.fasterxml.jackson.databind.util.RawValue;
 import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.TransferProgress;
-import io.byssus.cli.imports.BadRowException;
-import io.byssus.cli.imports.ColumnOptions;
-import io.byssus.cli.imports.ImportInput;
-import io.byssus.cli.imports.InputOptions;
 import io.byssus.cli.text.Table;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.Namespace;
-import io.byssus.client.Scan;
-import io.byssus.client.ScanCursor;
 import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.client.definitions.GenerationInput;
 import io.byssus.client.signals.KeyValues;
 import io.byssus.definitions.yaml.Definitions;
-import io.byssus.events.TimeFormat;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.signals.spec.AggregateSpec;
@@ -28,18 +20,12 @@ import io.byssus.sinks.tracking.MissedDeletions;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.types.StoredTypes;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
-import java.util.OptionalInt;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code byssus signals values}: the values of aggregates, now or for a training set. */
@@ -48,14 +34,15 @@ import picocli.CommandLine.Parameters;
     description = {
       "Prints the current values of aggregates, or builds a training set.",
       "With --labels, prints each row of a file as a JSON line, and appends the values as of the"
-          + " row's time. Events at or after that time are not included."
+          + " row's time. Events at or after that time are not included. Standard error shows how many labels matched no key."
     },
     footer = {
       "",
       "Examples:",
       "  byssus signals values searching ada",
       "  byssus signals values searching,spending ada bob --json",
-      "  byssus signals values searching --labels labels.csv > training.jsonl"
+      "  byssus signals values searching --labels labels.csv > training.jsonl",
+      "  byssus signals values searching,sales --labels labels.csv --key-column sales=shop --output training.parquet"
     })
 final class SignalsValuesCommand extends ClientCommand {
   @Mixin private Output output;
@@ -69,51 +56,18 @@ final class SignalsValuesCommand extends ClientCommand {
   @Parameters(index = "1..*", paramLabel = "KEY", description = "The users or group keys.")
   private List<String> keys = List.of();
 
-  @Option(
-      names = "--labels",
-      paramLabel = "FILE",
-      description =
-          "A CSV, JSON Lines or Parquet file, a directory of Parquet files, or - for standard"
-              + " input. Each row needs a key and a time.")
-  private Path labels;
-
-  @Option(
-      names = "--key-column",
-      paramLabel = "COLUMN",
-      defaultValue = "user",
-      description = "The column of the labels' keys. Default: ${DEFAULT-VALUE}")
-  private String keyColumn;
-
-  @Option(
-      names = "--time-column",
-      paramLabel = "COLUMN",
-      defaultValue = "time",
-      description = "The column of the labels' times. Default: ${DEFAULT-VALUE}")
-  private String timeColumn;
-
-  @Option(
-      names = "--time-unit",
-      paramLabel = "UNIT",
-      description = "The unit of numeric times, such as seconds. Default: milliseconds")
-  private String timeUnit;
-
-  @Option(
-      names = "--time-zone",
-      paramLabel = "ZONE",
-      description = "The time zone, such as UTC, of times that are text without a UTC offset.")
-  private String timeZone;
+  @Mixin private TrainingOptions training;
 
   private List<String> names;
-  private TimeFormat timeFormat;
 
   @Override
   protected void prepare() {
     names = List.of(namesText.split(",", -1)).stream().distinct().toList();
-    if (keys.isEmpty() == (labels == null)) {
+    if (keys.isEmpty() != training.hasLabels()) {
       throw usage("give either at least one KEY or --labels FILE");
     }
     try {
-      timeFormat = TimeFormat.of(timeUnit, timeZone);
+      training.prepare(names);
     } catch (IllegalArgumentException e) {
       throw usage(e.getMessage());
     }
@@ -121,10 +75,11 @@ final class SignalsValuesCommand extends ClientCommand {
 
   @Override
   protected int run(ByssusClient client) throws IOException, InterruptedException {
-    if (labels == null) {
-      print(client.signals().values(names, keys));
+    if (training.hasLabels()) {
+      training.run(
+          names.stream().map(name -> lookup(client, name)).toList(), Clock.systemUTC(), streams);
     } else {
-      train(names.stream().map(name -> features(client, name)).toList());
+      print(client.signals().values(names, keys));
     }
     return ExitCodes.OK;
   }
@@ -159,7 +114,7 @@ final class SignalsValuesCommand extends ClientCommand {
   }
 
   /** Reads the serving generation's own namespace, so that a switch cannot mix generations. */
-  private static TrainingSet.Features features(ByssusClient client, String name) {
+  private AggregateLookup lookup(ByssusClient client, String name) {
     GenerationDescription serving =
         client
             .definitions()
@@ -183,16 +138,12 @@ final class SignalsValuesCommand extends ClientCommand {
               .formatted(name));
     }
     Namespace items = client.namespace(serving.namespaces().get(AggregateSpec.items(name)));
-    return new TrainingSet.Features(
+    return new AggregateLookup(
         name,
         spec,
+        training.keyColumn(name),
         knownFrom(client, serving).toEpochMilli(),
-        partitionKey ->
-            (from, to, visitor) -> {
-              try (ScanCursor cursor = items.scan(Scan.of(partitionKey).range(from, to))) {
-                cursor.forEach(item -> visitor.accept(item.key().sortKeyUtf8(), item.value()));
-              }
-            });
+        new NamespaceItems(items));
   }
 
   /** The time after which a generation has read every commit of its change sources. */
@@ -213,47 +164,5 @@ final class SignalsValuesCommand extends ClientCommand {
       }
     }
     return known;
-  }
-
-  private void train(List<TrainingSet.Features> features) throws IOException, InterruptedException {
-    var progress = new TransferProgress(streams.err(), System::nanoTime);
-    try (ImportInput input = open();
-        var set = new TrainingSet(features, timeFormat, Clock.systemUTC(), streams.out())) {
-      for (var row = input.next(keyColumn, timeColumn);
-          row.isPresent();
-          row = input.next(keyColumn, timeColumn)) {
-        if (set.add(row.get())) {
-          OptionalInt percent = input.percentRead();
-          progress.report(
-              set.written(),
-              percent.isPresent() ? percent.getAsInt() + " % of " + labels : "from " + labels);
-        }
-      }
-      set.flush();
-      progress.done(set.written(), "written");
-      set.warnings().forEach(streams::report);
-    } catch (BadRowException e) {
-      throw new ByssusException(ErrorCode.INVALID_REQUEST, e.getMessage(), e);
-    }
-  }
-
-  private ImportInput open() throws IOException {
-    var detected =
-        new InputOptions(Optional.empty(), Optional.empty(), Optional.empty(), List.of());
-    ColumnOptions columns = ColumnOptions.ofKey(keyColumn, timeColumn);
-    if (labels.toString().equals("-")) {
-      return ImportInput.open(streams.in(), detected, columns);
-    }
-    Optional<ImportInput> parquet = ImportInput.openParquet(labels, detected, columns);
-    if (parquet.isPresent()) {
-      return parquet.get();
-    }
-    InputStream in = Files.newInputStream(labels);
-    try {
-      return ImportInput.open(in, detected, columns);
-    } catch (IOException | RuntimeException e) {
-      in.close();
-      throw e;
-    }
   }
 }

@@ -1,94 +1,45 @@
 package io.byssus.cli.signals;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static io.byssus.cli.signals.TrainingRun.NOW;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.byssus.cli.imports.BadRowException;
-import io.byssus.cli.imports.ColumnOptions;
-import io.byssus.cli.imports.ImportInput;
-import io.byssus.cli.imports.InputOptions;
-import io.byssus.definitions.yaml.Definitions;
-import io.byssus.events.TimeFormat;
+import io.byssus.expressions.ValueType;
 import io.byssus.model.ByssusException;
 import io.byssus.signals.spec.AggregateSpec;
-import io.byssus.signals.spec.SignalKey;
+import io.byssus.signals.spec.SpecTypes;
 import io.byssus.signals.values.ItemVersion;
 import io.byssus.signals.values.SessionInputs;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.Statement;
-import java.time.Clock;
-import java.time.Instant;
-import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** The user {@code 7} has an event in each of the 30,000 seconds before {@link #NOW}. */
 final class TrainingSetTest {
-  private static final Instant NOW = Instant.parse("2026-01-01T12:00:00Z");
   private static final int EVENTS = 30_000;
-  private static final AggregateSpec SPEC =
-      Definitions.readStored(
-          "{apiVersion: byssus/v1, kind: Aggregate, metadata: {name: a},"
-              + " spec: {topic: t, over: [1m, 5h], keepFor: 1d}}",
-          AggregateSpec.KIND);
+  private static final AggregateSpec SPEC = TrainingRun.spec("topic: t, over: [1m, 5h]");
+  private static final AggregateSpec TABLE =
+      TrainingRun.overTable(Map.of("k", ValueType.INTEGER), "");
 
-  @TempDir private Path folder;
-
-  private static TrainingSet.Features features(String name) {
-    byte[] item =
-        ItemVersion.ofEvent(0, "", new SessionInputs(List.of(""))).toJson().getBytes(UTF_8);
-    return new TrainingSet.Features(
-        name,
-        SPEC,
-        0,
-        key ->
-            (from, to, visitor) ->
-                // Also the items outside the fold's range, which must not count.
-                IntStream.range(0, key.equals("7") ? EVENTS : 0)
-                    .forEach(n -> visitor.accept(SignalKey.at(secondMs(n), "" + n), item)));
-  }
+  private final TrainingRun run = new TrainingRun();
 
   private static long secondMs(int number) {
     return NOW.minusSeconds(EVENTS - number).toEpochMilli();
   }
 
-  private static List<String> train(byte[] labels, String... names) throws Exception {
-    var out = new ByteArrayOutputStream();
-    var options = new InputOptions(Optional.empty(), Optional.empty(), Optional.empty(), List.of());
-    try (var input =
-            ImportInput.open(
-                new ByteArrayInputStream(labels), options, ColumnOptions.ofKey("user", "time"));
-        var set =
-            new TrainingSet(
-                Stream.of(names).map(TrainingSetTest::features).toList(),
-                TimeFormat.of(null, null),
-                Clock.fixed(NOW, ZoneOffset.UTC),
-                new PrintStream(out, true, UTF_8))) {
-      for (var row = input.next("user", "time");
-          row.isPresent();
-          row = input.next("user", "time")) {
-        set.add(row.get());
-      }
-      set.flush();
-    }
-    return out.toString(UTF_8).lines().toList();
+  private static String labels(String... keys) {
+    return Stream.of(keys)
+        .map(key -> key + "," + NOW + "\n")
+        .collect(Collectors.joining("", "user,time\n", ""));
   }
 
   @Test
   void labelsKeepTheirOrderAcrossBatchesAndNeverIncludeTheirOwnEvent() throws Exception {
+    IntStream.range(0, EVENTS).forEach(n -> run.event("7", secondMs(n)));
     List<Integer> seconds =
         IntStream.range(0, 12_000).map(n -> n * 7_919 % EVENTS).boxed().toList();
     String label = "{\"user\":7,\"time\":%d";
@@ -103,39 +54,103 @@ final class TrainingSetTest {
                     (label + ",\"count_1m\":%d,\"count_5h\":%d}")
                         .formatted(secondMs(n), Math.min(n, 60), Math.min(n, 18_000)))
             .toList(),
-        train(labels.getBytes(UTF_8), "a"));
+        run.with("a", SPEC).run(labels));
+    assertEquals(List.of("a: 0 of 12,000 labels matched no key"), run.report());
   }
 
   @Test
-  void csvAndParquetAreReadAndSeveralAggregatesBecomeObjects() throws Exception {
-    String none = "{\"count_1m\":0,\"count_5h\":0}";
+  void severalAggregatesBecomeObjectsAndCanHaveTheirOwnKeyColumns() throws Exception {
+    run.with("a", SPEC).with("b", SPEC).event("7", secondMs(EVENTS - 1));
+    String labels = "User;Shop;Time\n8;7;" + NOW;
+    String line =
+        "{\"User\":\"8\",\"Shop\":\"7\",\"Time\":\""
+            + NOW
+            + "\",\"a\":{\"count_1m\":%1$d,\"count_5h\":%1$d},\"b\":{\"count_1m\":%2$d,\"count_5h\":%2$d}}";
+    assertEquals(List.of(line.formatted(0, 0)), run.run(labels));
+    assertEquals(List.of(line.formatted(0, 1)), run.run(labels, "--key-column", "b=shop"));
     assertEquals(
-        List.of("{\"User\":\"8\",\"Time\":\"" + NOW + "\",\"a\":" + none + ",\"b\":" + none + "}"),
-        train(("User;Time\n8;" + NOW).getBytes(UTF_8), "a", "b"));
+        List.of(line.formatted(1, 0)),
+        run.run(labels, "--key-column", "b=user", "--key-column", "shop"));
+    assertThrows(
+        IllegalArgumentException.class,
+        () -> run.run(labels, "--key-column", "b=user", "--key-column", "b=shop"));
+    String message =
+        assertThrows(ByssusException.class, () -> run.run(labels, "--key-column", "c=shop"))
+            .getMessage();
+    assertTrue(message.contains("c=shop") && message.contains("with --key-column"), message);
+  }
 
-    Path file = folder.resolve("labels.parquet");
-    try (Connection duckDb = DriverManager.getConnection("jdbc:duckdb:");
-        Statement statement = duckDb.createStatement()) {
-      statement.execute(
-          "COPY (SELECT 7 AS user, %d AS time) TO '%s'".formatted(secondMs(70), file));
-    }
+  @Test
+  void aKeyWithItemsOutsideTheWindowsIsAMatch() throws Exception {
+    run.with("a", SPEC).event("old", secondMs(0)).event("late", secondMs(EVENTS + 5));
+    assertEquals(5, run.run(labels("old", "late", "new", "new", "")).size());
     assertEquals(
-        List.of("{\"user\":7,\"time\":" + secondMs(70) + ",\"count_1m\":60,\"count_5h\":70}"),
-        train(Files.readAllBytes(file), "a"));
+        List.of("a: 3 of 5 labels matched no key, including 1 with an empty key"), run.report());
+  }
+
+  @Test
+  void aWarningComparesTheKeysIfNearlyNoneMatch() throws Exception {
+    run.with("a", TABLE).run(labels("7"));
+    assertTrue(run.report().get(1).contains("has no events or rows"), run.report()::toString);
+
+    run.event("7", 0).run(labels("7 u1 u2 u3 u4 u5 u6 u7 u8 u9".split(" ")));
+    assertEquals(
+        List.of(
+            "a: 9 of 10 labels matched no key",
+            "warning: a: nearly all labels matched no key. The column user has keys such as 'u1'; the aggregate's keys,"
+                + " such as '7', have the type integer. Check --key-column and how the keys are written"),
+        run.report());
+  }
+
+  @Test
+  void theSpellingsOfAKeyShareOnePass() throws Exception {
+    run.with("a", SPEC).event("7", secondMs(EVENTS - 1)).run(labels("7", "7.0", "7.00", " 7"));
+    assertEquals(1, run.scans.get());
+    assertEquals(List.of("a: 0 of 4 labels matched no key"), run.report());
+  }
+
+  @Test
+  void labelsWhosePastIsUnknownAreCounted() throws Exception {
+    String labels =
+        "user,time\n7,%d\n7,%d\n7,%d".formatted(secondMs(10), secondMs(20), secondMs(30));
+    var snapshot =
+        new ItemVersion(
+            0, "1", new SessionInputs(List.of()), secondMs(15), ItemVersion.CURRENT, true);
+    run.with("a", TABLE).item("7", snapshot).run(labels);
+    assertUncertain(1, "unknown before their first snapshot");
+
+    run.knownFromMs = secondMs(25);
+    run.run(labels);
+    assertUncertain(2, "or before 2026-01-01T03:40:25Z");
+
+    AggregateSpec events =
+        TrainingRun.spec("from: db, table: s.t, user: event.k, time: event.at, over: [1h]");
+    run.with("a", SpecTypes.apply(events, Optional.empty())).run(labels);
+    assertUncertain(3, "before cluster format 5");
+  }
+
+  private void assertUncertain(int labels, String why) {
+    String warning = run.report().get(1);
+    assertTrue(
+        warning.startsWith(
+                "warning: a: the values of " + labels + " of 3 labels may include later changes")
+            && warning.contains(why),
+        warning);
   }
 
   @Test
   void rowsThatCannotGetExactValuesAreRefused() {
-    assertRefused(
-        ByssusException.class, "\"time\":\"2025-12-30T00:00:00Z\"", "older than 'keepFor'");
-    assertRefused(ByssusException.class, "\"time\":\"2026-01-01 10:00\"", "set --time-zone");
-    assertRefused(ByssusException.class, "\"time\":\"" + NOW + "\",\"count_1m\":1", "rename");
-    assertRefused(BadRowException.class, "\"time\":null", "no value in the column time");
+    run.with("a", SPEC);
+    assertRefused("\"user\":7,\"time\":\"2025-12-30T00:00:00Z\"", "older than 'keepFor'");
+    assertRefused("\"user\":7,\"time\":\"2026-01-01 10:00\"", "set --time-zone");
+    assertRefused("\"user\":7,\"time\":\"" + NOW + "\",\"count_1m\":1", "rename");
+    assertRefused("\"user\":7,\"time\":null", "no value in the column time");
+    assertRefused("\"id\":7,\"time\":\"" + NOW + "\"", "no value in the column user");
   }
 
-  private static void assertRefused(Class<? extends Exception> type, String fields, String why) {
-    byte[] row = ("{\"user\":7," + fields + "}").getBytes(UTF_8);
-    String message = assertThrows(type, () -> train(row, "a")).getMessage();
+  private void assertRefused(String fields, String why) {
+    String message =
+        assertThrows(ByssusException.class, () -> run.run("{" + fields + "}")).getMessage();
     assertTrue(message.startsWith("line 1: ") && message.contains(why), message);
   }
 }

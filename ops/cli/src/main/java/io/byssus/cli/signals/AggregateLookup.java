@@ -1,0 +1,144 @@
+package io.byssus.cli.signals;
+
+import io.byssus.cli.imports.WholeRow.Cell;
+import io.byssus.expressions.ValueType;
+import io.byssus.signals.spec.AggregateSpec;
+import io.byssus.signals.values.Fold;
+import io.byssus.signals.values.PastValues;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * Looks up the past values of one generation of an Aggregate, and counts the labels whose values
+ * are empty or uncertain. Thread-safe.
+ */
+final class AggregateLookup {
+  /** From this share of labels without a match, the keys are probably wrong. */
+  private static final int WARNING_PERCENT = 90;
+
+  private final String name;
+  private final AggregateSpec spec;
+  private final String keyColumn;
+  private final long knownFromMs;
+  private final ItemStore items;
+  private final AtomicLong estimated = new AtomicLong();
+  private final AtomicLong unmatched = new AtomicLong();
+  private final AtomicLong keyless = new AtomicLong();
+
+  /** The smallest key without a match, so that the example does not depend on the threads. */
+  private final AtomicReference<String> example = new AtomicReference<>();
+
+  /**
+   * @param spec with the generation's types
+   * @param keyColumn the labels' column with this Aggregate's keys
+   * @param knownFromMs see {@link PastValues#read}
+   */
+  AggregateLookup(
+      String name, AggregateSpec spec, String keyColumn, long knownFromMs, ItemStore items) {
+    this.name = name;
+    this.spec = spec;
+    this.keyColumn = keyColumn;
+    this.knownFromMs = knownFromMs;
+    this.items = items;
+  }
+
+  String name() {
+    return name;
+  }
+
+  AggregateSpec spec() {
+    return spec;
+  }
+
+  String keyColumn() {
+    return keyColumn;
+  }
+
+  /** See {@link LabelKey#resolve}. */
+  String key(Cell cell) {
+    return LabelKey.resolve(cell, spec.key(), items::has);
+  }
+
+  /** The values of a {@link #key} as JSON, for each label's time in ascending order. */
+  List<String> values(String key, List<Long> timesMs) {
+    if (key.isEmpty()) {
+      keyless.addAndGet(timesMs.size());
+      return Collections.nCopies(timesMs.size(), Fold.empty(spec));
+    }
+    var found = new AtomicBoolean();
+    List<PastValues.Result> results =
+        PastValues.read(
+            spec,
+            timesMs,
+            knownFromMs,
+            (from, to, visitor) ->
+                items.of(key).scan(from, to, visitor.andThen((at, item) -> found.set(true))));
+    if (!found.get() && !items.has(key)) {
+      unmatched.addAndGet(timesMs.size());
+      example.updateAndGet(other -> other == null || key.compareTo(other) < 0 ? key : other);
+    }
+    estimated.addAndGet(results.stream().filter(PastValues.Result::estimated).count());
+    return results.stream().map(PastValues.Result::json).toList();
+  }
+
+  /** The lines for standard error after this many labels. */
+  List<String> report(long labels) {
+    long missed = unmatched.get() + keyless.get();
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        format("%s: %,d of %,d labels matched no key", name, missed, labels)
+            + (keyless.get() == 0
+                ? ""
+                : format(", including %,d with an empty key", keyless.get())));
+    if (missed > 0 && missed * 100 >= labels * WARNING_PERCENT) {
+      lines.add(
+          format(
+              "warning: %s: %s labels matched no key. %s",
+              name, missed == labels ? "all" : "nearly all", hint()));
+    }
+    if (estimated.get() > 0) {
+      lines.add(
+          format(
+              "warning: %s: the values of %,d of %,d labels may include later changes of rows, because %s",
+              name, estimated.get(), labels, whyUnknown()));
+    }
+    return lines;
+  }
+
+  private String hint() {
+    String type =
+        spec.key().equals(ValueType.UNKNOWN) ? "no declared type" : "the type " + spec.key();
+    String given = example.get() == null ? "is empty" : "has keys such as '" + example.get() + "'";
+    return items
+        .anyKey()
+        .map(
+            stored ->
+                format(
+                    "The column %s %s; the aggregate's keys, such as '%s', have %s. Check --key-column and how the keys are written",
+                    keyColumn, given, stored, type))
+        .orElse(
+            format(
+                "The aggregate has no events or rows; 'byssus describe aggregate %s' shows its status",
+                name));
+  }
+
+  private String whyUnknown() {
+    if (spec.events().get(0).type().isEmpty()) {
+      return "its generation was created before cluster format 5 and keeps no earlier versions; apply a changed definition to rebuild it";
+    } else if (spec.events().stream().anyMatch(spec::lacksVersions)) {
+      return "it keeps no earlier versions of results that it counts under another user";
+    }
+    return "the rows' versions are unknown before their first snapshot, or before "
+        + Instant.ofEpochMilli(knownFromMs);
+  }
+
+  private static String format(String pattern, Object... arguments) {
+    return String.format(Locale.ROOT, pattern, arguments);
+  }
+}
