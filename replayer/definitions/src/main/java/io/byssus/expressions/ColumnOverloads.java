@@ -321,7 +321,8 @@ final class ColumnOverloads {
         boolean takesNumbers =
             ARITHMETIC.containsKey(function)
                 || ORDERINGS.containsKey(function)
-                || TRANSPARENT.contains(function);
+                || TRANSPARENT.contains(function)
+                || function.equals(NumberOverloads.STANDARD);
         yield takesNumbers ? Optional.empty() : Optional.of(TEXT);
       }
     };

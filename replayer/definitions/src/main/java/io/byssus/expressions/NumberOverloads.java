@@ -79,7 +79,20 @@ final class NumberOverloads {
   static final String DIVIDE_TRUNCATING = "any_divide_truncating";
 
   private static final String ANY = "any_";
-  private static final String STANDARD = "as_standard";
+  static final String STANDARD = "as_standard";
+  static final String STANDARD_ZERO = "as_standard_zero";
+
+  /** By the functions whose last operand CEL examines itself, and which misread a BigDecimal. */
+  private static final Map<String, String> CONVERSIONS =
+      Map.of(
+          "type",
+          STANDARD,
+          "_[_]",
+          STANDARD,
+          "_[?_]",
+          STANDARD,
+          "optional.ofNonZeroValue",
+          STANDARD_ZERO);
 
   private NumberOverloads() {}
 
@@ -128,7 +141,11 @@ final class NumberOverloads {
             "any_double_to_int64", BigDecimal.class, n -> JsonNumbers.narrow(n.toBigInteger())),
         CelFunctionBinding.from(
             "any_double_to_uint64", BigDecimal.class, n -> UnsignedLong.valueOf(n.toBigInteger())),
-        CelFunctionBinding.from(STANDARD, Object.class, NumberOverloads::standard));
+        CelFunctionBinding.from(STANDARD, Object.class, NumberOverloads::standard),
+        CelFunctionBinding.from(
+            STANDARD_ZERO,
+            Object.class,
+            value -> value instanceof BigDecimal decimal && decimal.signum() == 0 ? 0.0 : value));
   }
 
   /** Returns a value of a class that CEL knows. */
@@ -174,7 +191,7 @@ final class NumberOverloads {
         types);
   }
 
-  /** Converts the operand of type(), which the interpreter examines without an overload. */
+  /** Inserts the {@link #CONVERSIONS}. */
   private static CelExpr convertOperands(
       CelExpr root, Map<Long, CelReference> references, Map<Long, CelType> types) {
     CelMutableExpr copy = CelMutableExprConverter.fromCelExpr(root);
@@ -185,11 +202,17 @@ final class NumberOverloads {
             .toList();
     long id = nodes.stream().mapToLong(CelMutableExpr::id).max().orElseThrow();
     for (CelMutableExpr node : nodes) {
-      if (node.getKind() == Kind.CALL && node.call().function().equals("type")) {
-        CelMutableExpr operand = node.call().args().get(0);
+      String conversion =
+          node.getKind() == Kind.CALL ? CONVERSIONS.get(node.call().function()) : null;
+      if (conversion == null) {
+        continue;
+      }
+      int last = node.call().args().size() - 1;
+      CelMutableExpr operand = node.call().args().get(last);
+      if (operand.getKind() != Kind.CONSTANT) {
         node.call()
-            .setArg(0, CelMutableExpr.ofCall(++id, CelMutableCall.create(STANDARD, operand)));
-        references.put(id, CelReference.newBuilder().addOverloadIds(STANDARD).build());
+            .setArg(last, CelMutableExpr.ofCall(++id, CelMutableCall.create(conversion, operand)));
+        references.put(id, CelReference.newBuilder().addOverloadIds(conversion).build());
         types.put(id, SimpleType.DYN);
       }
     }

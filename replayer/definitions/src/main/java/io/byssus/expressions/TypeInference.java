@@ -6,6 +6,7 @@ import dev.cel.common.ast.CelExpr;
 import dev.cel.common.ast.CelExpr.CelCall;
 import dev.cel.common.ast.CelExpr.CelComprehension;
 import dev.cel.common.ast.CelExpr.ExprKind;
+import dev.cel.common.types.SimpleType;
 import io.byssus.expressions.ValueType.Kind;
 import io.byssus.expressions.ValueType.ListOf;
 import java.util.HashMap;
@@ -75,9 +76,9 @@ public final class TypeInference {
     return type;
   }
 
-  /** The type that CEL's own checker has found. */
+  /** The type that CEL's own checker has found. It gives none to the name in {@code a.?name}. */
   private ValueType declared(CelExpr node) {
-    return switch (syntax.getTypeOrThrow(node.id()).kind()) {
+    return switch (syntax.getType(node.id()).orElse(SimpleType.DYN).kind()) {
       case STRING -> ValueType.TEXT;
       case BOOL -> ValueType.BOOLEAN;
       case INT, UINT -> ValueType.INTEGER;
@@ -118,7 +119,12 @@ public final class TypeInference {
           FieldCheck.text(operands.get(1)).map(first::field).orElse(first.item());
       case "_?_:_" -> common(operands.subList(1, 3));
       case "or", "orValue" -> common(operands);
-      case "dyn", "value", "optional.of", "optional.ofNonZeroValue" -> first;
+      case "dyn",
+          "value",
+          "optional.of",
+          "optional.ofNonZeroValue",
+          NumberOverloads.STANDARD_ZERO ->
+          first;
       case "first", "last" -> first.item();
       case "split" -> new ListOf(ValueType.TEXT);
       case "sum" -> first.item().kind().isNumber() ? first.item() : ValueType.UNKNOWN;

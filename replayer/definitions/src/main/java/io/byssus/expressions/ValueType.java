@@ -48,7 +48,7 @@ public sealed interface ValueType {
     DATETIME,
     /** An instant. */
     TIMESTAMP,
-    /** Base64 in rows, and hexadecimal in the keys of captured rows. */
+    /** Bytes in Base64. */
     BINARY,
     LIST,
     ROW;

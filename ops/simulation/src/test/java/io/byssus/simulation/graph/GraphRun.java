@@ -10,12 +10,14 @@ import io.byssus.simulation.graph.MemoryTopic.Cursor;
 import io.byssus.simulation.graph.Sources.Place;
 import io.byssus.tables.TableRecord;
 import io.byssus.tables.TableRecordReader;
+import io.byssus.tables.types.TableType;
 import io.byssus.views.spec.ViewSpec;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +41,10 @@ final class GraphRun implements AutoCloseable {
   final Random random;
   final Fault fault;
   final Path folder;
+
+  /** The types of the results by their generations; that of the change source is 0. */
+  final Map<Integer, TableType> types = new HashMap<>(Map.of(0, TableType.of(Sources.SCHEMA)));
+
   private final Map<String, Long> counts;
   private final Map<String, MemoryTopic> topics = new LinkedHashMap<>();
 

@@ -5,11 +5,15 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import io.byssus.signals.events.EventPlugins;
 import io.byssus.signals.spec.EventSpec;
+import io.byssus.signals.spec.SpecTypes;
 import io.byssus.signals.state.PartitionState;
 import io.byssus.signals.topology.Retraction;
 import io.byssus.signals.topology.SignalPlan;
 import io.byssus.signals.topology.SignalSeat;
 import io.byssus.simulation.graph.MemoryTopic.Cursor;
+import io.byssus.tables.types.StoredTypes;
+import io.byssus.tables.types.TableType;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,7 +53,13 @@ final class SignalComputation implements Computation {
             new EventPlugins(Optional.empty()),
             run.fault == Fault.NO_RETRACTION ? Retraction.NONE : Retraction.of(spec, any -> false));
     int budget = run.random.nextBoolean() ? 1 + run.random.nextInt(5) : PartitionState.STEP_BUDGET;
-    task = new StreamsTask(seat.topology(plan, budget), run);
+    Map<String, TableType> inputs = new HashMap<>();
+    spec.inputTables()
+        .forEach(
+            input -> inputs.put(StoredTypes.name(input), run.types.get(numbers.get(input.from()))));
+    StoredTypes types = SpecTypes.derive(spec, inputs);
+    run.types.put(generation.number(), types.results().withKeyFields());
+    task = new StreamsTask(seat.topology(plan.with(Optional.of(types)), budget), run);
   }
 
   @Override

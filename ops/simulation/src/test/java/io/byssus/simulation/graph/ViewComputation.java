@@ -1,5 +1,7 @@
 package io.byssus.simulation.graph;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.byssus.simulation.graph.MemoryTopic.Cursor;
 import io.byssus.sinks.SinkSeat;
 import io.byssus.sinks.SinkTarget;
@@ -19,6 +21,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.streams.state.Stores;
@@ -50,7 +53,15 @@ final class ViewComputation implements Computation {
             generation.inputNumbers(),
             (input, number) ->
                 run.fault != Fault.NO_EXPIRING_COPY && ViewSource.resultsExpire(run.spec(number)));
-    seat = new ViewSeat(names, generation.yaml(), spec, sources, Sources.SCHEMA);
+    seat =
+        new ViewSeat(
+            names,
+            generation.yaml(),
+            spec,
+            sources,
+            Sources.SCHEMA,
+            Optional.of(input -> run.types.get(generation.inputNumbers().get(input))));
+    run.types.put(generation.number(), seat.type().orElseThrow().withKeyFields());
     for (ViewSource source : sources) {
       if (source.expires()) {
         copy(source);
@@ -122,6 +133,7 @@ final class ViewComputation implements Computation {
     seat.work(
         run.random,
         (key, value) -> output.append(output.partitionOf(key), key, value, run.nowMs()));
+    assertEquals("", seat.problem());
   }
 
   @Override

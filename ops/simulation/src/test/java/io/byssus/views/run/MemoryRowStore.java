@@ -11,8 +11,11 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** A view's namespace of rows, with the conflict rule VERSION. For keys in ASCII. */
-final class MemoryRowStore implements RowStore {
+/**
+ * A view's namespace of rows, with the conflict rule VERSION. Keys must have no character from
+ * U+E000 to U+FFFF.
+ */
+public final class MemoryRowStore implements RowStore {
   private final Map<RowId, NavigableMap<String, RowWrite>> records = new LinkedHashMap<>();
 
   private NavigableMap<String, RowWrite> of(RowId row) {

@@ -1,15 +1,18 @@
 package io.byssus.views.run;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.byssus.definitions.DefinitionName;
+import io.byssus.model.Formats;
 import io.byssus.sinks.SinkTarget;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.ViewNames;
 import io.byssus.tables.origin.Table;
+import io.byssus.tables.types.TableType;
 import io.byssus.views.pipeline.Affected;
 import io.byssus.views.pipeline.DocumentBuilder;
 import io.byssus.views.pipeline.DocumentTemplate;
+import io.byssus.views.pipeline.DocumentType;
 import io.byssus.views.pipeline.EmittedDocuments;
 import io.byssus.views.pipeline.PageFollower;
 import io.byssus.views.pipeline.RowIndexer;
@@ -29,6 +32,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 
 /** Connects the parts of a view as {@link ViewTasks} does, but in the calling thread. */
 public final class ViewSeat {
@@ -44,18 +48,39 @@ public final class ViewSeat {
   private final RowIndexer indexer;
   private EmittedDocuments emitted = new EmittedDocuments();
 
-  /** Checks a view, whose captured tables all have the definition {@code captured}. */
+  /**
+   * Checks a view, whose captured tables all have the definition {@code captured}.
+   *
+   * @param results returns the types of other definitions' results; empty for a generation without
+   *     types
+   */
   public ViewSeat(
-      ViewNames names, String yaml, ViewSpec spec, List<ViewSource> sources, Table captured) {
+      ViewNames names,
+      String yaml,
+      ViewSpec spec,
+      List<ViewSource> sources,
+      Table captured,
+      Optional<Function<DefinitionName, TableType>> results) {
     Map<ViewTable, Table> tables = new HashMap<>();
     spec.tables().forEach(one -> tables.put(one, one.isDerived() ? ResultRows.TABLE : captured));
-    ViewLayout layout = new ViewCatalog(spec, tables).layout(yaml, ViewCatalog.FORMAT_OF_NUMBERS);
+    var catalog = new ViewCatalog(spec, tables);
+    ViewLayout layout =
+        results
+            .map(types -> catalog.layout(yaml, Formats.TYPES, catalog.types(types)))
+            .orElseGet(() -> catalog.layout(yaml, ViewCatalog.FORMAT_OF_NUMBERS));
     var plan = new ViewPlan(spec, ViewLayout.fromJson(layout.toJson()));
     inputs = new ViewInputs(names, spec, plan, sources);
     template = new DocumentTemplate(spec.document(), Optional.empty(), layout.hasNumbers());
     builder = new DocumentBuilder(plan, store, template);
     pages = new PageFollower(plan, store, this::take, PAGE_SIZE);
     indexer = new RowIndexer(plan, store, this::take, PAGE_SIZE);
+  }
+
+  /** The type of the documents; empty in a generation without types. */
+  public Optional<TableType> type() {
+    return Optional.of(inputs.plan().layout().types())
+        .filter(types -> !types.isEmpty())
+        .map(types -> DocumentType.of(inputs.spec(), types));
   }
 
   private void take(Affected affected) {
@@ -105,6 +130,10 @@ public final class ViewSeat {
     changed.forEach(
         (id, document) -> output.accept(DocumentRecords.key(id), DocumentRecords.value(document)));
     emitted.remember(changed);
-    assertEquals("", template.problem() + inputs.plan().problem() + inputs.plan().filterProblem());
+  }
+
+  /** The latest failures of fields, joins and filters; empty if there were none. */
+  public String problem() {
+    return template.problem() + inputs.plan().problem() + inputs.plan().filterProblem();
   }
 }

@@ -144,7 +144,11 @@ final class SessionValues {
                     && (overTable || !ofSession || value.function() != Aggregate.SUM));
     String line = SessionInputs.line(input);
     boolean isNumber = input instanceof Number || line.equals(SessionInputs.ABSENT);
-    if ((adds && !isNumber) || (isExtreme(value) && !isNumber && !line.startsWith("\""))) {
+    boolean isOrdered =
+        isNumber
+            || line.startsWith("\"")
+            || (input instanceof Boolean && value.input().isPresent());
+    if ((adds && !isNumber) || (isExtreme(value) && !isOrdered)) {
       throw new IllegalArgumentException(
           "%s needs a number%s, got %s"
               .formatted(

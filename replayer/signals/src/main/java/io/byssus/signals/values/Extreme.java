@@ -57,8 +57,8 @@ final class Extreme extends Counted {
     if (type.isEmpty()) {
       return ReleasedValues.inputOrder(input);
     }
-    Object value =
-        input.startsWith("\"") ? JsonValues.read(input.getBytes(UTF_8)) : new BigDecimal(input);
+    boolean isNumber = Character.isDigit(input.charAt(input.length() - 1));
+    Object value = isNumber ? new BigDecimal(input) : JsonValues.read(input.getBytes(UTF_8));
     return (Values.order(value, type.get()) + OrderedText.END).getBytes(UTF_8);
   }
 

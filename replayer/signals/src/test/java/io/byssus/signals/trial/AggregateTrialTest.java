@@ -59,6 +59,21 @@ final class AggregateTrialTest {
   }
 
   @Test
+  void falsePrecedesTrue() {
+    String values =
+        "[{name: all, compute: min, of: event.v}, {name: any, compute: max, of: event.v}]";
+    List<String> lines =
+        run(
+            yaml("Aggregate", "a", "topic: t, over: [1m], values: " + values),
+            "t",
+            event("ada", 2, "true"),
+            event("ada", 1, "false"));
+    assertEquals(
+        List.of("a ada {'count_1m':2,'all_1m':false,'any_1m':true"),
+        lines.stream().map(line -> line.replaceFirst(",'until.*", "")).toList());
+  }
+
+  @Test
   void aSegmentFollowsAnAggregateOverEvents() {
     List<String> lines =
         run(

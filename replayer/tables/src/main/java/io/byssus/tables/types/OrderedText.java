@@ -8,7 +8,6 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
-import java.util.stream.Stream;
 
 /**
  * Encodes keys and numbers as texts whose UTF-8 bytes have the same order. Running generations
@@ -32,11 +31,11 @@ public final class OrderedText {
   /** More than any exponent of a database's numbers, and four digits with any of them. */
   private static final int MIDDLE_EXPONENT = 5_000;
 
-  /** Begins a part that consists of {@link Values#order} and the column's text. */
+  /**
+   * Begins a part that is a {@link Values#order}. The texts of such columns follow all parts and an
+   * empty one, so that the next column orders the keys that begin with 2.5 and 2.50.
+   */
   private static final char TYPED = '}';
-
-  /** Between these two; less than an escaped character, and than all others but {@link #END}. */
-  private static final String TYPED_END = ESCAPE + "/";
 
   /** Begins a key of a typed table that has no typed encoding, as after a change of its columns. */
   private static final String UNTYPED_KEY = "!";
@@ -76,19 +75,25 @@ public final class OrderedText {
     if (needsNoTypes(types)) {
       return ofKey(key);
     }
-    List<String> columns = key.columns(types.size());
+    // The value of an indexed field is encoded as a key too, and can be empty.
+    List<String> columns = key.partitionKey().isEmpty() ? List.of() : key.columns(types.size());
     if (columns.size() != types.size() || !RowKey.of(columns).equals(key)) {
       return UNTYPED_KEY + ofKey(key);
     }
     var parts = new StringJoiner("" + END);
+    var texts = new StringBuilder();
     for (int i = 0; i < columns.size(); i++) {
       ValueType type = types.get(i);
       boolean splits = i == columns.size() - 1 && type.equals(ValueType.UNKNOWN);
       for (String text : splits ? columns.get(i).split("/", -1) : new String[] {columns.get(i)}) {
-        parts.add(part(text, type));
+        String part = part(text, type);
+        parts.add(part);
+        if (part.charAt(0) == TYPED) {
+          texts.append(END).append(OTHER).append(escaped(text));
+        }
       }
     }
-    String text = parts.toString();
+    String text = texts.isEmpty() ? parts.toString() : parts.add(texts).toString();
     return text.length() < MAX_TYPED_BYTES / 4 || text.getBytes(UTF_8).length <= MAX_TYPED_BYTES + 1
         ? text
         : UNTYPED_KEY + ofKey(key);
@@ -101,7 +106,13 @@ public final class OrderedText {
     } else if (text.startsWith(UNTYPED_KEY)) {
       return toKey(text.substring(1));
     }
-    List<String> parts = Stream.of(text.split("" + END, -1)).map(OrderedText::whole).toList();
+    List<String> all = List.of(text.split("" + END, -1));
+    int end = all.contains("") ? all.indexOf("") : all.size();
+    int nextText = end + 1;
+    List<String> parts = new ArrayList<>();
+    for (String part : all.subList(0, end)) {
+      parts.add(whole(part.charAt(0) == TYPED ? all.get(nextText++) : part));
+    }
     int last = types.size() - 1;
     List<String> columns = new ArrayList<>(parts.subList(0, last));
     columns.add(String.join("/", parts.subList(last, parts.size())));
@@ -121,8 +132,8 @@ public final class OrderedText {
     if (type.equals(ValueType.INTEGER) || type.equals(ValueType.UNKNOWN)) {
       return part(text);
     }
-    return type.kind().isNumber() || type.kind().isTime()
-        ? TYPED + Values.order(text, type) + TYPED_END + escaped(text)
+    return type.kind().isNumber() || type.kind().isTime() || type.kind() == ValueType.Kind.BINARY
+        ? TYPED + Values.order(text, type)
         : OTHER + escaped(text);
   }
 
@@ -160,9 +171,7 @@ public final class OrderedText {
   }
 
   private static String whole(String part) {
-    if (part.charAt(0) == TYPED) {
-      return whole(OTHER + part.substring(part.indexOf(TYPED_END) + TYPED_END.length()));
-    }
+
     String text = part.substring(1);
     if (part.charAt(0) < 'Z') {
       return "-" + complement(text);

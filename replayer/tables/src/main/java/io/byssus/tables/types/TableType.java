@@ -30,7 +30,13 @@ public record TableType(Row row, List<ValueType> key, boolean mutable) {
     Map<String, ValueType> fields = new LinkedHashMap<>();
     table.columns().forEach((name, column) -> fields.put(name, column.valueType()));
     var row = new Row(fields);
-    return new TableType(row, table.primaryKey().stream().map(row::field).toList(), true);
+    // Capture writes binary keys in hexadecimal, which is ordered as text.
+    List<ValueType> key =
+        table.primaryKey().stream()
+            .map(row::field)
+            .map(type -> type.kind() == ValueType.Kind.BINARY ? ValueType.TEXT : type)
+            .toList();
+    return new TableType(row, key, true);
   }
 
   /** The type of the key's first column. */
@@ -45,10 +51,10 @@ public record TableType(Row row, List<ValueType> key, boolean mutable) {
         row.with(PARTITION_KEY, inKey(firstKey())).with(SORT_KEY, inKey(sortKey)), key, mutable);
   }
 
-  /** A key is a string, also if its column is a boolean, and has no Base64. */
+  /** A key is a string, also if its column is a boolean or an integer. */
   private static ValueType inKey(ValueType column) {
     return switch (column.kind()) {
-      case BOOLEAN, BINARY -> ValueType.TEXT;
+      case BOOLEAN -> ValueType.TEXT;
       case INTEGER -> ValueType.decimal(0);
       default -> column;
     };

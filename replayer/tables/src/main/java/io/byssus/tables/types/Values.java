@@ -156,9 +156,10 @@ public final class Values {
     } else if (stored instanceof Long || stored instanceof Boolean) {
       return Optional.of(type.scale() > 0 ? key(stored.toString(), type) : stored.toString());
     }
-    // A larger double may have been rounded, which would merge different keys.
+    // Without a type, a larger double may be a rounded integer, which would merge different keys.
+    double limit = type.kind().isNumber() ? Double.POSITIVE_INFINITY : 0x1p53;
     if (!(stored instanceof Number)
-        || (stored instanceof Double rounded && !(Math.abs(rounded) < 0x1p53))) {
+        || (stored instanceof Double rounded && !(Math.abs(rounded) < limit))) {
       return Optional.empty();
     }
     String text = key(stored.toString(), type.kind().isNumber() ? type : ValueType.DECIMAL);

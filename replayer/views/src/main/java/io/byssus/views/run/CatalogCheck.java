@@ -4,6 +4,7 @@ import io.byssus.expressions.ValueShape;
 import io.byssus.runtime.config.Section;
 import io.byssus.tables.origin.ColumnType;
 import io.byssus.tables.origin.Table;
+import io.byssus.tables.types.TableType;
 import io.byssus.views.spec.RowExpression;
 import io.byssus.views.spec.TableCheck;
 import io.byssus.views.spec.ViewJoin;
@@ -19,10 +20,17 @@ import java.util.Optional;
  */
 final class CatalogCheck implements TableCheck {
   private final Map<ViewTable, Table> tables;
+  private final Map<ViewTable, TableType> types;
   private final boolean numbers;
 
   /** If {@code numbers} is false, expressions see {@code BIGINT} and {@code DECIMAL} as strings. */
   CatalogCheck(Map<ViewTable, Table> tables, boolean numbers) {
+    this(tables, Map.of(), numbers);
+  }
+
+  /** A check for a generation that joins by these types. */
+  CatalogCheck(Map<ViewTable, Table> tables, Map<ViewTable, TableType> types, boolean numbers) {
+    this.types = types;
     this.numbers = numbers;
     this.tables = Map.copyOf(tables);
   }
@@ -95,7 +103,7 @@ final class CatalogCheck implements TableCheck {
     if (!isUsable(above) || !isUsable(join.table())) {
       return;
     }
-    new JoinResolver(tables, join, above, settings::problem).resolve();
+    new JoinResolver(tables, types, join, above, settings::problem).resolve();
     join.orderBy()
         .flatMap(row(join.table(), List.of())::problem)
         .ifPresent(problem -> settings.problem("orderBy", problem));

@@ -1,10 +1,12 @@
 package io.byssus.views.run;
 
+import io.byssus.expressions.ValueType;
 import io.byssus.tables.origin.Collation;
 import io.byssus.tables.origin.Column;
 import io.byssus.tables.origin.ColumnType.Kind;
 import io.byssus.tables.origin.Table;
 import io.byssus.tables.origin.Table.ForeignKey;
+import io.byssus.tables.types.TableType;
 import io.byssus.views.pipeline.Comparison;
 import io.byssus.views.pipeline.JoinKey;
 import io.byssus.views.spec.ViewJoin;
@@ -26,17 +28,21 @@ public final class JoinResolver {
   private final ViewTable target;
   private final Table holderTable;
   private final Table targetTable;
+  private final Map<ViewTable, TableType> types;
   private final BiConsumer<String, String> problems;
 
   /**
+   * @param types of the tables; empty in a generation without types
    * @param above the table that the join belongs to
    * @param problems receives the name of a setting and what is wrong with it
    */
   JoinResolver(
       Map<ViewTable, Table> tables,
+      Map<ViewTable, TableType> types,
       ViewJoin join,
       ViewTable above,
       BiConsumer<String, String> problems) {
+    this.types = types;
     this.join = join;
     this.holder = join.many() ? join.table() : above;
     this.target = join.many() ? above : join.table();
@@ -196,7 +202,26 @@ public final class JoinResolver {
             && Set.of(Kind.INTEGER, Kind.SHORTEST_NUMBER).contains(key.type().kind()));
   }
 
+  /** Whether a result is joined by a number whose text can differ from that of an equal one. */
+  private boolean joinsResultByDecimal(Column column, Column key) {
+    if (types.isEmpty() || !(holder.isDerived() || target.isDerived())) {
+      return false;
+    }
+    List<ValueType> both =
+        List.of(
+            types.get(holder).row().field(column.name()),
+            types.get(target).row().field(key.name()));
+    return both.stream()
+            .allMatch(
+                type -> type.kind() == ValueType.Kind.DECIMAL || type.equals(ValueType.INTEGER))
+        && both.stream()
+            .anyMatch(type -> type.kind() == ValueType.Kind.DECIMAL && type.scale() != 0);
+  }
+
   private Optional<Comparison> compare(Column column, Column key) {
+    if (joinsResultByDecimal(column, key)) {
+      return Optional.of(Comparison.NUMBER);
+    }
     String name = holder.table() + "." + column.name();
     String other = target.table() + "." + key.name();
     Optional<Kind> type = column.type().commonKind(key.type());
@@ -266,7 +291,7 @@ public final class JoinResolver {
   public static List<String> problems(
       Map<ViewTable, Table> tables, ViewJoin join, ViewTable above) {
     List<String> found = new ArrayList<>();
-    new JoinResolver(tables, join, above, (setting, text) -> found.add(text)).resolve();
+    new JoinResolver(tables, Map.of(), join, above, (setting, text) -> found.add(text)).resolve();
     return found;
   }
 }

@@ -62,15 +62,22 @@ record ViewCatalog(ViewSpec spec, Map<ViewTable, Table> tables) {
    * @throws IllegalStateException if a join needs a higher format
    */
   ViewLayout layout(String yaml, int format) {
+    return layout(yaml, format, Map.of());
+  }
+
+  /** As {@link #layout(String, int)}, with the {@link #types} of a generation that has them. */
+  ViewLayout layout(String yaml, int format, Map<ViewTable, TableType> types) {
     Definitions.readStored(
-        yaml, ViewSpec.checked(new CatalogCheck(tables, format >= FORMAT_OF_NUMBERS)));
-    List<Resolved> joins = resolve();
+        yaml, ViewSpec.checked(new CatalogCheck(tables, types, format >= FORMAT_OF_NUMBERS)));
+    List<Resolved> joins = resolve(types);
     if (format >= FORMAT_OF_LAYOUTS) {
-      return new ViewLayout(
-          joins.stream().map(join -> join.key.orElseThrow()).toList(),
-          true,
-          schemaless(),
-          numbers(format));
+      var layout =
+          new ViewLayout(
+              joins.stream().map(join -> join.key.orElseThrow()).toList(),
+              true,
+              schemaless(),
+              numbers(format));
+      return types.isEmpty() ? layout : layout.with(types);
     }
     for (Resolved each : joins) {
       if (!each.resolver.hasPlainForm(each.key.orElseThrow())) {
@@ -123,7 +130,7 @@ record ViewCatalog(ViewSpec spec, Map<ViewTable, Table> tables) {
   /** Names the joins that a generation with this layout does not perform as the database does. */
   List<String> warnings(ViewLayout layout) {
     List<String> warnings = new ArrayList<>();
-    List<Resolved> joins = resolve();
+    List<Resolved> joins = resolve(layout.types());
     for (int i = 0; i < joins.size(); i++) {
       Resolved each = joins.get(i);
       String name = "join " + each.join.name();
@@ -141,18 +148,23 @@ record ViewCatalog(ViewSpec spec, Map<ViewTable, Table> tables) {
   }
 
   /** In the order of {@link ViewSpec#allJoins}. */
-  private List<Resolved> resolve() {
+  private List<Resolved> resolve(Map<ViewTable, TableType> types) {
     List<Resolved> resolved = new ArrayList<>();
-    resolve(spec.root(), spec.joins(), resolved);
+    resolve(spec.root(), spec.joins(), types, resolved);
     return resolved;
   }
 
-  private void resolve(ViewTable above, List<ViewJoin> joins, List<Resolved> resolved) {
+  private void resolve(
+      ViewTable above,
+      List<ViewJoin> joins,
+      Map<ViewTable, TableType> types,
+      List<Resolved> resolved) {
     for (ViewJoin join : joins) {
       List<String> problems = new ArrayList<>();
-      var resolver = new JoinResolver(tables, join, above, (key, text) -> problems.add(text));
+      var resolver =
+          new JoinResolver(tables, types, join, above, (key, text) -> problems.add(text));
       resolved.add(new Resolved(join, resolver, resolver.resolve(), problems));
-      resolve(join.table(), join.joins(), resolved);
+      resolve(join.table(), join.joins(), types, resolved);
     }
   }
 }

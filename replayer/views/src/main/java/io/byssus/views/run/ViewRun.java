@@ -266,8 +266,9 @@ public final class ViewRun implements GenerationRun {
     try {
       ViewCatalog catalog = ViewCatalog.read(spec, databases);
       tables = catalog.tables();
-      layout = catalog.layout(yaml, format);
-      layout = generation.typed() ? layout.with(catalog.types(types::results)) : layout;
+      layout =
+          catalog.layout(
+              yaml, format, generation.typed() ? catalog.types(types::results) : Map.of());
     } catch (IOException e) {
       boolean calculates = !spec.where().equals("true") || !spec.document().isEmpty();
       if (calculates && format >= ViewCatalog.FORMAT_OF_NUMBERS && spec.joins().isEmpty()) {

@@ -61,12 +61,17 @@ final class LocalView implements AutoCloseable {
 
   /** A generation that was begun under a cluster format. */
   LocalView(SourceDatabases databases, String yaml, int format) throws IOException {
+    this(databases, yaml, format, TableType.UNKNOWN);
+  }
+
+  /** A generation in which the results of all other definitions have one type. */
+  LocalView(SourceDatabases databases, String yaml, int format, TableType results)
+      throws IOException {
     ViewSpec spec = Definitions.readStored(yaml, ViewSpec.KIND);
     ViewCatalog catalog = ViewCatalog.read(spec, databases);
-    ViewLayout layout = catalog.layout(yaml, format);
-    if (format >= Formats.TYPES) {
-      layout = layout.with(catalog.types(input -> TableType.UNKNOWN));
-    }
+    ViewLayout layout =
+        catalog.layout(
+            yaml, format, format >= Formats.TYPES ? catalog.types(input -> results) : Map.of());
     plan = new ViewPlan(spec, ViewLayout.fromJson(layout.toJson()));
     pages = new PageFollower(plan, store, this::take, PAGE_SIZE);
     template = new DocumentTemplate(spec.document(), Optional.empty(), layout.hasNumbers());

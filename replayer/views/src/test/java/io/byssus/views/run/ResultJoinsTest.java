@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.byssus.definitions.yaml.Definitions;
 import io.byssus.expressions.JsonValues;
+import io.byssus.expressions.ValueType;
+import io.byssus.model.Formats;
 import io.byssus.runtime.config.ConfigException;
 import io.byssus.sinks.RowChange;
 import io.byssus.tables.ChangeSourceSpec;
@@ -15,6 +17,7 @@ import io.byssus.tables.RowKey;
 import io.byssus.tables.SourceDatabases;
 import io.byssus.tables.TableRecord;
 import io.byssus.tables.TableRecordReader;
+import io.byssus.tables.types.TableType;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +59,23 @@ final class ResultJoinsTest {
 
   private static String document(LocalView view, String... key) {
     return view.documents().get(RowKey.of(List.of(key))).replace('"', '\'');
+  }
+
+  @Test
+  void resultsAreJoinedByTheValueOfADecimal() throws IOException {
+    var type =
+        new TableType(
+            ValueType.Row.UNTYPED.with("price", ValueType.DECIMAL),
+            List.of(ValueType.DECIMAL),
+            true);
+    String spec =
+        "from: View/items, joins: [{name: sold, one: Aggregate/sales, by: price}], document: {sold: row.sold.count}";
+    var none = new SourceDatabases(name -> null, file -> "");
+    try (var view = new LocalView(none, yaml("View", spec), Formats.TYPES, type.withKeyFields())) {
+      view.write("View/items", List.of(row("{'price':'2.50'}", "1")));
+      view.write("Aggregate/sales", List.of(row("{'count':3}", "2.5")));
+      assertEquals("{'sold':3}", document(view, "1"));
+    }
   }
 
   @ParameterizedTest
