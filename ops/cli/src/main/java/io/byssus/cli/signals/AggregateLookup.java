@@ -105,7 +105,8 @@ final class AggregateLookup {
     if (estimated.get() > 0) {
       lines.add(
           format(
-              "warning: %s: the values of %,d of %,d labels may include later changes of rows, because %s",
+              "warning: %s: the values of %,d of %,d labels may include later changes of rows,"
+                  + " because %s",
               name, estimated.get(), labels, whyUnknown()));
     }
     return lines;
@@ -120,17 +121,20 @@ final class AggregateLookup {
         .map(
             stored ->
                 format(
-                    "The column %s %s; the aggregate's keys, such as '%s', have %s. Check --key-column and how the keys are written",
+                    "The column %s %s; the aggregate's keys, such as '%s', have %s. Check"
+                        + " --key-column and how the keys are written",
                     keyColumn, given, stored, type))
         .orElse(
             format(
-                "The aggregate has no events or rows; 'byssus describe aggregate %s' shows its status",
+                "The aggregate has no events or rows; 'byssus describe aggregate %s' shows its"
+                    + " status",
                 name));
   }
 
   private String whyUnknown() {
     if (spec.events().get(0).type().isEmpty()) {
-      return "its generation was created before cluster format 5 and keeps no earlier versions; apply a changed definition to rebuild it";
+      return "its generation was created before cluster format 5 and keeps no earlier versions;"
+                 + " apply a changed definition to rebuild it";
     } else if (spec.events().stream().anyMatch(spec::lacksVersions)) {
       return "it keeps no earlier versions of results that it counts under another user";
     }

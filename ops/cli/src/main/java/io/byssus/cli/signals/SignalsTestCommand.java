@@ -38,7 +38,8 @@ import picocli.CommandLine.Option;
     name = "test",
     description = {
       "Runs definitions on sample events, without a cluster.",
-      "Prints the resulting signals, segments, sessions and aggregates, and the warnings that 'apply' would print for these files.",
+      "Prints the resulting signals, segments, sessions and aggregates, and the warnings that"
+          + " 'apply' would print for these files.",
       "Exit code 1 if an event could not be read."
     },
     footer = {

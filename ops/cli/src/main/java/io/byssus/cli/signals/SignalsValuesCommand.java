@@ -34,7 +34,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Prints the current values of aggregates, or builds a training set.",
       "With --labels, prints each row of a file as a JSON line, and appends the values as of the"
-          + " row's time. Events at or after that time are not included. Standard error shows how many labels matched no key."
+          + " row's time. Events at or after that time are not included. Standard error shows how"
+          + " many labels matched no key."
     },
     footer = {
       "",
@@ -42,7 +43,8 @@ import picocli.CommandLine.Parameters;
       "  byssus signals values searching ada",
       "  byssus signals values searching,spending ada bob --json",
       "  byssus signals values searching --labels labels.csv > training.jsonl",
-      "  byssus signals values searching,sales --labels labels.csv --key-column sales=shop --output training.parquet"
+      "  byssus signals values searching,sales --labels labels.csv --key-column sales=shop --output"
+          + " training.parquet"
     })
 final class SignalsValuesCommand extends ClientCommand {
   @Mixin private Output output;

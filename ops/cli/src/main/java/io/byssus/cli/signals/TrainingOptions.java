@@ -42,7 +42,8 @@ final class TrainingOptions {
       names = "--key-column",
       paramLabel = "[NAME=]COLUMN",
       description =
-          "The column of the labels' keys. With NAME=, it applies to that aggregate only. May be repeated. Default: user")
+          "The column of the labels' keys. With NAME=, it applies to that aggregate only. May be"
+              + " repeated. Default: user")
   private List<String> keyColumnTexts = List.of();
 
   @Option(
@@ -75,8 +76,9 @@ final class TrainingOptions {
       names = "--output",
       paramLabel = "FILE",
       description =
-          "Write the training set to a file: Parquet with typed columns if its name ends with .parquet,"
-              + " otherwise JSON Lines. The file is created or replaced only if the command succeeds.")
+          "Write the training set to a file: Parquet with typed columns if its name ends with"
+              + " .parquet, otherwise JSON Lines. The file is created or replaced only if the"
+              + " command succeeds.")
   private Path output;
 
   private final Map<String, String> keyColumns = new HashMap<>();
@@ -173,7 +175,8 @@ final class TrainingOptions {
                 "add a header, or name its columns with --key-column and --time-column")
             .replace("has the partition key column", "has the key and time columns")
             .replace(
-                "name the partition key's column with --partition-key, or all columns with --columns",
+                "name the partition key's column with --partition-key, or all columns with"
+                    + " --columns",
                 "remove the rows above the header")
             .replace("select other columns with --value", "remove it");
     return message.equals(e.getMessage())

@@ -79,7 +79,8 @@ final class LabelFilesTest {
           "1 1 1 1 2 2 2 2 3 0 0 0",
           csv(
               run,
-              "7.0|7,00| 7 |7.0E+00|1.2E7|1.2e+07|12,000,000|12 000 000|9007199254740993|7.5||NaN"));
+              "7.0|7,00| 7 |7.0E+00|1.2E7|1.2e+07|12,000,000|12 000"
+                  + " 000|9007199254740993|7.5||NaN"));
       assertEquals("1 1 2 3 0", json(run, "7.0 \"7.0\" 1.2E7 9007199254740993 null"));
     }
     assertEquals("1 1 2 2", csv(keys(ValueType.decimal(2), "7.00", "1.25"), "7|7.0|1,25|1.250"));
@@ -185,7 +186,8 @@ final class LabelFilesTest {
   void parquetDoublesAndNanosecondsAreRead() throws Exception {
     Path file = folder.resolve("labels.parquet");
     String copy =
-        "COPY (SELECT unnest([%s]) AS user, TIMESTAMP_NS '2026-01-01 11:59:59.123456789' AS time) TO '"
+        "COPY (SELECT unnest([%s]) AS user, TIMESTAMP_NS '2026-01-01 11:59:59.123456789' AS time)"
+            + " TO '"
             + file
             + "'";
     String[] arguments = {"--labels", file.toString(), "--time-zone", "UTC"};

@@ -41,7 +41,8 @@ final class ParquetSinkTest {
   /** The rows without their times, which DuckDB prints in the local zone. */
   private List<String> rows() throws Exception {
     return TrainingRun.duckDb(
-        "SELECT concat_ws('|', *COLUMNS(* EXCLUDE (time))) FROM (SELECT coalesce(COLUMNS(*)::VARCHAR, '-') FROM '"
+        "SELECT concat_ws('|', *COLUMNS(* EXCLUDE (time))) FROM (SELECT"
+            + " coalesce(COLUMNS(*)::VARCHAR, '-') FROM '"
             + file()
             + "')");
   }
@@ -66,8 +67,9 @@ final class ParquetSinkTest {
                 new ValueType.Scalar(Kind.DATE),
                 "big",
                 ValueType.INTEGER),
-            "{name: total, compute: sum, of: row.d}, {name: f, compute: sum, of: row.f}, {name: day, compute: last, of: row.day},"
-                + " {name: big, compute: sum, of: row.big}, {name: top, compute: top, of: row.d}"));
+            "{name: total, compute: sum, of: row.d}, {name: f, compute: sum, of: row.f}, {name:"
+                + " day, compute: last, of: row.day}, {name: big, compute: sum, of: row.big},"
+                + " {name: top, compute: top, of: row.d}"));
     run.event(
         "7", 0, "987654321098765.43", "0.5", "\"2026-03-01\"", "18446744073709551615", "\"1.50\"");
     run.event("8", 0, "-0.1", "\"-Infinity\"", "null", "-1", "null");
@@ -85,7 +87,8 @@ final class ParquetSinkTest {
         columns());
     assertEquals(
         List.of(
-            "7|1|987654321098765.43|0.5|[2026-03-01]|18446744073709551615|[{'value': 1.50, 'count': 1}]",
+            "7|1|987654321098765.43|0.5|[2026-03-01]|18446744073709551615|[{'value': 1.50, 'count':"
+                + " 1}]",
             "8|1|-0.10|-inf|[]|-1|[]",
             "-|0|0.00|0.0|[]|0|[]"),
         rows());
@@ -102,7 +105,8 @@ final class ParquetSinkTest {
   void numbersWithoutATypeAreDecimalsOrTextButNeverDoubles() throws Exception {
     AggregateSpec spec =
         TrainingRun.spec(
-            "topic: t, over: [1h], values: [{name: s, compute: sum, of: event.s}, {name: l, compute: sum, of: event.l}]");
+            "topic: t, over: [1h], values: [{name: s, compute: sum, of: event.s}, {name: l,"
+                + " compute: sum, of: event.l}]");
     String large = "1234567890".repeat(4);
     run.with("a", spec).with("b", spec).event("7", NOW.toEpochMilli() - 1, "0.125", large);
     write("user,time\n8,%1$s\n7,%1$s".formatted(NOW));
@@ -139,7 +143,8 @@ final class ParquetSinkTest {
         rows());
 
     write(
-        ("{\"user\":\"7\",\"time\":%1$d,\"tags\":[1,null]}\n{\"user\":\"8\",\"time\":%1$d,\"more\":{\"a\":1}}")
+        ("{\"user\":\"7\",\"time\":%1$d,\"tags\":[1,null]}\n"
+             + "{\"user\":\"8\",\"time\":%1$d,\"more\":{\"a\":1}}")
             .formatted(NOW.toEpochMilli()));
     assertEquals(
         List.of("user VARCHAR", TIME, "tags BIGINT[]", "more VARCHAR", "count_1h BIGINT"),
@@ -152,8 +157,9 @@ final class ParquetSinkTest {
     withoutValues();
     Path labels = folder.resolve("labels.parquet");
     TrainingRun.duckDb(
-        ("COPY (SELECT 7 AS user, %d AS time, 1.50 AS d, 2::DOUBLE AS f, unnest([NULL, 'x'::BLOB]) AS b,"
-                + " TIMESTAMP_NS '2026-01-01 10:00:00.000000001' AS ns, {'n': ['1']} AS s) TO '%s'")
+        ("COPY (SELECT 7 AS user, %d AS time, 1.50 AS d, 2::DOUBLE AS f, unnest([NULL, 'x'::BLOB])"
+             + " AS b, TIMESTAMP_NS '2026-01-01 10:00:00.000000001' AS ns, {'n': ['1']} AS s) TO"
+             + " '%s'")
             .formatted(NOW.toEpochMilli(), labels));
     run.run("", "--labels", labels.toString(), "--output", file().toString());
     assertEquals(

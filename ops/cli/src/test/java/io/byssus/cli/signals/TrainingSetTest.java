@@ -97,8 +97,9 @@ final class TrainingSetTest {
     assertEquals(
         List.of(
             "a: 9 of 10 labels matched no key",
-            "warning: a: nearly all labels matched no key. The column user has keys such as 'u1'; the aggregate's keys,"
-                + " such as '7', have the type integer. Check --key-column and how the keys are written"),
+            "warning: a: nearly all labels matched no key. The column user has keys such as 'u1';"
+                + " the aggregate's keys, such as '7', have the type integer. Check --key-column"
+                + " and how the keys are written"),
         run.report());
   }
 

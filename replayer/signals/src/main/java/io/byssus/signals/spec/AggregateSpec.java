@@ -268,8 +268,8 @@ public record AggregateSpec(
       List<String> usual =
           windows(
               spec,
-              "the sizes of 1 to 5 trailing windows, or 'all' for all events; without it, the current"
-                  + " rows of the table in 'from' are aggregated");
+              "the sizes of 1 to 5 trailing windows, or 'all' for all events; without it, the"
+                  + " current rows of the table in 'from' are aggregated");
       if (!spec.hasKey("over") && !spec.isDescribing()) {
         spec.problem(
             "over",
@@ -303,7 +303,8 @@ public record AggregateSpec(
     private static Optional<Duration> keepFor(Section spec) {
       return spec.duration("keepFor", Duration.ZERO, MAX_DURATION)
           .about(
-              "how old the times of a training set may be; by default 1h over events, and 0s over a table")
+              "how old the times of a training set may be; by default 1h over events, and 0s over a"
+                  + " table")
           .optional();
     }
 
@@ -334,7 +335,8 @@ public record AggregateSpec(
                 if (!hasWindows && !own.isEmpty()) {
                   one.problem(
                       "over",
-                      "needs 'over' and 'time' in the definition too; without them, the table's current rows are aggregated");
+                      "needs 'over' and 'time' in the definition too; without them, the table's"
+                          + " current rows are aggregated");
                 }
                 return SessionValue.read(one, variables).withWindows(hasWindows ? own : List.of());
               })

@@ -199,7 +199,8 @@ final class EventReaderTest {
             .put(unscaled)
             .array();
     String spec =
-        "{topic: a, user: '1', time: '0', value: '[event.n, kafka.key.n]', schemaRegistry: {url: '%s', keys: true}}";
+        "{topic: a, user: '1', time: '0', value: '[event.n, kafka.key.n]', schemaRegistry: {url:"
+            + " '%s', keys: true}}";
     try (var registry = new FakeSchemaRegistry();
         var trial = trial(spec.formatted(registry.url()))) {
       byte[] framed =

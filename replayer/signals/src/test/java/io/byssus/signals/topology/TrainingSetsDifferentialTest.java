@@ -51,7 +51,8 @@ final class TrainingSetsDifferentialTest {
       """
       values: [{name: fees, compute: sum, of: event.fee}, {name: high, compute: max, of: event.fee},
         {name: kinds, compute: distinct, of: event.fee}, {name: usual, compute: top, of: event.fee, most: 2},
-        {name: recent, compute: last, of: event.fee, most: 2}]""";
+        {name: recent, compute: last, of: event.fee, most: 2}]\
+      """;
 
   @TempDir private Path folder;
 

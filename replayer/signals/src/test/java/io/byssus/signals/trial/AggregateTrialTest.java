@@ -256,9 +256,9 @@ final class AggregateTrialTest {
             yaml(
                 "Aggregate",
                 "buying",
-                "topic: t, over: [1m], values: [{name: spent, compute: sum, of: event.v, over: [1h, 1m]},"
-                    + " {name: kinds, compute: distinct, of: event.v},"
-                    + " {name: latest, compute: last, of: event.v, over: [all]}]"),
+                "topic: t, over: [1m], values: [{name: spent, compute: sum, of: event.v, over: [1h,"
+                    + " 1m]}, {name: kinds, compute: distinct, of: event.v}, {name: latest,"
+                    + " compute: last, of: event.v, over: [all]}]"),
             "t",
             event("ada", 400 * 86_400, "5"),
             event("ada", 100, "987654321098765.43"),
@@ -266,7 +266,8 @@ final class AggregateTrialTest {
 
     assertEquals(
         List.of(
-            "buying ada {'count_1m':1,'spent_1m':0.1,'kinds_1m':1,'count_1h':2,'spent_1h':987654321098765.53,"
+            "buying ada"
+                + " {'count_1m':1,'spent_1m':0.1,'kinds_1m':1,'count_1h':2,'spent_1h':987654321098765.53,"
                 + "'count':3,'latest':[0.1,987654321098765.43,5],'until':'2023-11-14T22:14:19.001Z'}"),
         lines);
   }

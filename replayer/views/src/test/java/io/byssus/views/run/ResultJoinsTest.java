@@ -69,7 +69,8 @@ final class ResultJoinsTest {
             List.of(ValueType.DECIMAL),
             true);
     String spec =
-        "from: View/items, joins: [{name: sold, one: Aggregate/sales, by: price}], document: {sold: row.sold.count}";
+        "from: View/items, joins: [{name: sold, one: Aggregate/sales, by: price}], document: {sold:"
+            + " row.sold.count}";
     var none = new SourceDatabases(name -> null, file -> "");
     try (var view = new LocalView(none, yaml("View", spec), Formats.TYPES, type.withKeyFields())) {
       view.write("View/items", List.of(row("{'price':'2.50'}", "1")));
