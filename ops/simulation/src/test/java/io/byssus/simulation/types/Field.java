@@ -49,6 +49,7 @@ record Field(String cel, String sql, SqlType type, boolean total) {
 
   /** Names the values in the report. */
   String label() {
-    return total ? "a total" : family().name().toLowerCase(Locale.ROOT);
+    String prefix = type.literals().isEmpty() ? "computed " : "";
+    return total ? "a total" : prefix + family().name().toLowerCase(Locale.ROOT);
   }
 }

@@ -1,6 +1,7 @@
 package io.byssus.simulation.types;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.runtime.config.ConfigException;
 import io.byssus.simulation.types.Database.Engine;
@@ -13,10 +14,9 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,15 +32,46 @@ import org.junit.jupiter.params.provider.EnumSource;
 @ParameterizedClass
 @EnumSource(Engine.class)
 final class TypesDifferentialTest {
-  private static final int MAX_SEEDS_FOR_FAULTS = 1_000;
+  private static final int MAX_SEEDS_FOR_A_FAULT = 1_000;
 
-  /** What generations without types get wrong over both databases. */
-  private static final List<String> FAULTS =
-      List.of("view of a total", "min of text", "orderBy text", "order by key", "last by key");
-
-  /** Only PostgreSQL has infinities, and columns whose decimals have different scales. */
-  private static final List<String> POSTGRESQL_FAULTS =
-      List.of("distinct of number", "max of float", "groups by number", "index by number");
+  /**
+   * What generations without types get wrong, with a seed that detects it. Only PostgreSQL has
+   * infinities, and columns whose decimals have different scales.
+   */
+  private static final Map<Engine, Map<String, Integer>> FAULTS =
+      Map.of(
+          Engine.POSTGRESQL,
+              Map.of(
+                  "view of a total",
+                  399,
+                  "min of text",
+                  49,
+                  "orderBy text",
+                  84,
+                  "order by key",
+                  15,
+                  "last by key",
+                  10,
+                  "distinct of number",
+                  276,
+                  "max of float",
+                  415,
+                  "groups by number",
+                  11,
+                  "index by number",
+                  65),
+          Engine.MYSQL,
+              Map.of(
+                  "view of a total",
+                  117,
+                  "min of text",
+                  5,
+                  "orderBy text",
+                  1,
+                  "order by key",
+                  11,
+                  "last by key",
+                  2));
 
   @TempDir private static Path folder;
   private static Database database;
@@ -65,23 +96,23 @@ final class TypesDifferentialTest {
     System.out.println("  compared: " + counts);
   }
 
+  /** The search continues from the known seed if the generator changes. */
   @Test
   void theFaultsOfGenerationsWithoutTypesAreDetected() throws IOException, SQLException {
-    Set<String> missing = new TreeSet<>(FAULTS);
-    missing.addAll(engine == Engine.POSTGRESQL ? POSTGRESQL_FAULTS : List.of());
-    for (int seed = 1; !missing.isEmpty() && seed <= MAX_SEEDS_FOR_FAULTS; seed++) {
-      for (Difference difference : play(new Seed(seed), false, new TreeMap<>())) {
-        if (missing.remove(difference.use())) {
-          System.out.printf(
-              "%s, seed %d, %s: %s%n",
-              engine,
-              seed,
-              difference.use(),
-              difference.detail().lines().findFirst().orElseThrow());
-        }
+    for (var fault : FAULTS.get(engine).entrySet()) {
+      Optional<Difference> found = Optional.empty();
+      int seed = fault.getValue() - 1;
+      while (found.isEmpty()) {
+        assertTrue(
+            ++seed < fault.getValue() + MAX_SEEDS_FOR_A_FAULT,
+            fault.getKey() + " was not detected");
+        found =
+            play(new Seed(seed), false, new TreeMap<>()).stream()
+                .filter(difference -> difference.use().equals(fault.getKey()))
+                .findFirst();
       }
+      System.out.println(engine + ", seed " + seed + ": " + found.get());
     }
-    assertEquals(Set.of(), missing, "faults that were not detected");
   }
 
   /** Returns the differences of the first definition that has any. */

@@ -37,6 +37,9 @@ public final class OrderedText {
    */
   private static final char TYPED = '}';
 
+  /** As {@link #TYPED}, for a negative integer that precedes all of {@link #MOST_DIGITS}. */
+  private static final char TYPED_NEGATIVE = '#';
+
   /** Begins a key of a typed table that has no typed encoding, as after a change of its columns. */
   private static final String UNTYPED_KEY = "!";
 
@@ -72,7 +75,8 @@ public final class OrderedText {
 
   /** A key whose columns have these types, in their order. */
   public static String ofKey(RowKey key, List<ValueType> types) {
-    if (needsNoTypes(types)) {
+    if (needsNoTypes(types)
+        && (types.isEmpty() || !isLongInteger(key.partitionKey(), types.get(0)))) {
       return ofKey(key);
     }
     // The value of an indexed field is encoded as a key too, and can be empty.
@@ -88,7 +92,7 @@ public final class OrderedText {
       for (String text : splits ? columns.get(i).split("/", -1) : new String[] {columns.get(i)}) {
         String part = part(text, type);
         parts.add(part);
-        if (part.charAt(0) == TYPED) {
+        if (isTyped(part)) {
           texts.append(END).append(OTHER).append(escaped(text));
         }
       }
@@ -101,17 +105,17 @@ public final class OrderedText {
 
   /** Reads {@link #ofKey(RowKey, List)}. */
   public static RowKey toKey(String text, List<ValueType> types) {
-    if (needsNoTypes(types)) {
-      return toKey(text);
-    } else if (text.startsWith(UNTYPED_KEY)) {
+    if (text.startsWith(UNTYPED_KEY)) {
       return toKey(text.substring(1));
+    } else if (needsNoTypes(types) && !isTyped(text)) {
+      return toKey(text);
     }
     List<String> all = List.of(text.split("" + END, -1));
     int end = all.contains("") ? all.indexOf("") : all.size();
     int nextText = end + 1;
     List<String> parts = new ArrayList<>();
     for (String part : all.subList(0, end)) {
-      parts.add(whole(part.charAt(0) == TYPED ? all.get(nextText++) : part));
+      parts.add(whole(isTyped(part) ? all.get(nextText++) : part));
     }
     int last = types.size() - 1;
     List<String> columns = new ArrayList<>(parts.subList(0, last));
@@ -128,8 +132,21 @@ public final class OrderedText {
     return true;
   }
 
+  private static boolean isTyped(String part) {
+    return part.charAt(0) == TYPED || part.charAt(0) == TYPED_NEGATIVE;
+  }
+
+  /** No column has such integers, but the key of a result can be computed. */
+  private static boolean isLongInteger(String text, ValueType type) {
+    return text.length() > MOST_DIGITS + (text.startsWith("-") ? 1 : 0)
+        && type.equals(ValueType.INTEGER)
+        && Values.isDecimal(text);
+  }
+
   private static String part(String text, ValueType type) {
-    if (type.equals(ValueType.INTEGER) || type.equals(ValueType.UNKNOWN)) {
+    if (isLongInteger(text, type)) {
+      return (text.startsWith("-") ? TYPED_NEGATIVE : TYPED) + Values.order(text, type);
+    } else if (type.equals(ValueType.INTEGER) || type.equals(ValueType.UNKNOWN)) {
       return part(text);
     }
     return type.kind().isNumber() || type.kind().isTime() || type.kind() == ValueType.Kind.BINARY
