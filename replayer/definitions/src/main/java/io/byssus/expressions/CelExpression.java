@@ -157,7 +157,7 @@ public final class CelExpression {
    * @param condition whether its result is used as a condition
    */
   public CelExpression overColumns(boolean condition) {
-    return rewritten(new Options(condition, false, part -> ValueType.TEXT));
+    return rewritten(new Options(condition, false, false, part -> ValueType.TEXT));
   }
 
   /**
@@ -165,17 +165,18 @@ public final class CelExpression {
    * are compared and added as numbers.
    */
   public CelExpression overColumns(boolean condition, Map<String, ValueType> variables) {
-    return rewritten(new Options(condition, false, new TypeInference(syntax, variables, true)::of));
+    return rewritten(
+        new Options(condition, false, true, new TypeInference(syntax, variables, true)::of));
   }
 
   /** As {@link #overColumns(boolean, Map)}, for rows of which no type is known. */
   public CelExpression overUntypedColumns(boolean condition) {
-    return rewritten(new Options(condition, false, part -> ValueType.UNKNOWN));
+    return rewritten(new Options(condition, false, true, part -> ValueType.UNKNOWN));
   }
 
   /** As {@link #overColumns(boolean)}, but integers are divided as in this expression. */
   public CelExpression overColumnsOfEvents(boolean condition) {
-    return rewritten(new Options(condition, true, part -> ValueType.TEXT));
+    return rewritten(new Options(condition, true, true, part -> ValueType.TEXT));
   }
 
   private CelExpression rewritten(Options options) {

@@ -37,14 +37,14 @@ final class ColumnOverloads {
           "_+_", ColumnValues.ADD,
           "_-_", new Operator(JsonNumbers::subtract, BigDecimal::subtract),
           "_*_", ColumnValues.MULTIPLY,
-          "_/_", new Operator(JsonNumbers::divideByType, ColumnValues::divide),
+          "_/_", new Operator(JsonNumbers::divideByType, ColumnValues::divide, true),
           "_%_", new Operator(JsonNumbers::remainder, ColumnValues::remainder));
 
   /** By the overloads of {@link NumberOverloads}. */
   private static final Map<String, Operator> DIVISIONS =
       Map.of(
           NumberOverloads.DIVIDE,
-          new Operator(JsonNumbers::divide, ColumnValues::divide),
+          new Operator(JsonNumbers::divide, ColumnValues::divide, true),
           NumberOverloads.DIVIDE_TRUNCATING,
           new Operator(
               JsonNumbers::divideTruncating,
@@ -74,6 +74,7 @@ final class ColumnOverloads {
   private static final String TEXT = "as_text";
   private static final String TEXTS = "as_texts";
   private static final String NUMBER = "as_number";
+  private static final String KEY = "as_key";
 
   private final CelAbstractSyntaxTree checked;
   private final Map<Long, CelReference> references;
@@ -86,9 +87,14 @@ final class ColumnOverloads {
    *
    * @param condition whether its result is used as a condition
    * @param keepsDivision whether integers are divided as without columns, instead of truncated
+   * @param textKeys whether a quoted column is the key of a field's JSON object, and not an index
    * @param types of the parts. Two strings without a type count as decimals if they have that form
    */
-  record Options(boolean condition, boolean keepsDivision, Function<CelExpr, ValueType> types) {}
+  record Options(
+      boolean condition,
+      boolean keepsDivision,
+      boolean textKeys,
+      Function<CelExpr, ValueType> types) {}
 
   private ColumnOverloads(CelAbstractSyntaxTree checked, Options options) {
     this.checked = checked;
@@ -129,6 +135,7 @@ final class ColumnOverloads {
         CelFunctionBinding.from(COLUMN + "-_s", String.class, ColumnValues::negate),
         CelFunctionBinding.from(COLUMN + "int_bool", Boolean.class, flag -> flag ? 1L : 0L),
         CelFunctionBinding.from(INFERRED, any, ColumnOverloads::infer),
+        CelFunctionBinding.from(KEY, any, ColumnOverloads::asKey),
         CelFunctionBinding.from(LITERAL, Double.class, FloatOperand::ofLiteral),
         CelFunctionBinding.from(UNWRAPPED, any, FloatOperand::unwrap),
         CelFunctionBinding.from(CONDITION, any, ColumnValues::asCondition),
@@ -167,6 +174,12 @@ final class ColumnOverloads {
 
   private static Object asNumber(Object value) {
     return QuotedNumber.isInferred(value) ? value.toString() : ColumnValues.unquote(value);
+  }
+
+  private static Object asKey(Object value) {
+    return value instanceof QuotedNumber number && !number.isComputed()
+        ? number.toString()
+        : asNumber(value);
   }
 
   private static Object infer(Object value) {
@@ -330,6 +343,9 @@ final class ColumnOverloads {
 
   /** The conversion for a key of a map or an index of a list. */
   private String keyOf(CelExpr container) {
+    if (options.textKeys() && SimpleType.DYN.equals(types.get(container.id()))) {
+      return KEY;
+    }
     return types.get(container.id()) instanceof MapType map && !map.keyType().equals(SimpleType.INT)
         ? TEXT
         : NUMBER;

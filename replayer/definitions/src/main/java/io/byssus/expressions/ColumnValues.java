@@ -27,10 +27,18 @@ final class ColumnValues {
    * is, else an integer. Beside a decimal, a double that derives only from literals and integers
    * counts as a decimal. A decimal result is a string if a decimal operand is one.
    */
-  record Operator(BinaryOperator<Number> plain, BinaryOperator<BigDecimal> decimal) {
+  record Operator(
+      BinaryOperator<Number> plain, BinaryOperator<BigDecimal> decimal, boolean divides) {
+    Operator(BinaryOperator<Number> plain, BinaryOperator<BigDecimal> decimal) {
+      this(plain, decimal, false);
+    }
+
     Number apply(Object left, Object right) {
       Number a = number(left);
       Number b = number(right);
+      if (divides && (a instanceof BigDecimal || b instanceof BigDecimal)) {
+        JsonNumbers.requireDivisor(b);
+      }
       if (QuotedNumber.isSpecial(left) || QuotedNumber.isSpecial(right)) {
         return QuotedNumber.computed(plain.apply(approximate(a), approximate(b)).doubleValue());
       }

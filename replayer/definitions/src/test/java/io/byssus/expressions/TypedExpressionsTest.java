@@ -21,7 +21,8 @@ class TypedExpressionsTest {
   private static final String ROW =
       """
       {"id":"7","price":"0.10","total":987654321098765.43,"real":3,"zip":"10","city":"9",
-       "at":"2026-01-01T00:00:00Z","items":[{"price":"0.10"},{"price":"0.20"}],"a":"10","b":"9"}
+       "at":"2026-01-01T00:00:00Z","items":[{"price":"0.10"},{"price":"0.20"}],"a":"10","b":"9",
+       "m":{"7":1}}
       """;
   private static final ValueType TYPE = ValueType.fromJson(JsonValues.read(TYPES.getBytes(UTF_8)));
 
@@ -51,6 +52,8 @@ row.zip + row.city; text; "109"
 row.zip < row.city; boolean; true
 row.a < row.b; boolean; false
 row.a; json; "10"
+row.m[row.id]; json; 1
+row.id in row.m; boolean; true
 int(row.total); integer; 987654321098765
 string(row.total); text; "987654321098765.43"
 type(row.total) == double; boolean; true

@@ -134,7 +134,7 @@ final class AggregateLookup {
   private String whyUnknown() {
     if (spec.events().get(0).type().isEmpty()) {
       return "its generation was created before cluster format 5 and keeps no earlier versions;"
-                 + " apply a changed definition to rebuild it";
+          + " apply a changed definition to rebuild it";
     } else if (spec.events().stream().anyMatch(spec::lacksVersions)) {
       return "it keeps no earlier versions of results that it counts under another user";
     }

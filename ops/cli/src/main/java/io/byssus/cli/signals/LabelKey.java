@@ -143,7 +143,7 @@ final class LabelKey {
     } else if (type.kind() != Kind.FLOAT && mayBeRounded(pointed, form, hasFractions)) {
       throw new IllegalArgumentException(
           ("its key %s may have been rounded by a spreadsheet or a floating-point column. Export"
-               + " the labels again from their source, with the keys as text or integers")
+                  + " the labels again from their source, with the keys as text or integers")
               .formatted(text));
     }
     return Values.key(pointed, numbers);

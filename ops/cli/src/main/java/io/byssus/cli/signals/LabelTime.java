@@ -26,7 +26,7 @@ final class LabelTime {
         || (cell.form() == Form.TEXT && ROUNDED.matcher(text).matches())) {
       throw new IllegalArgumentException(
           ("its time %s may have been rounded by a spreadsheet or a floating-point column. Export"
-               + " the labels again from their source, with times such as 2026-11-22T10:00:00Z")
+                  + " the labels again from their source, with times such as 2026-11-22T10:00:00Z")
               .formatted(text));
     } else if (format.unit().isEmpty() && SERIAL_DATE.matcher(text).matches()) {
       throw new IllegalArgumentException(

@@ -7,6 +7,7 @@ import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
 import io.byssus.cli.text.Table;
 import io.byssus.client.ByssusClient;
+import io.byssus.client.ByssusClientException;
 import io.byssus.client.Namespace;
 import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.client.definitions.GenerationInput;
@@ -144,8 +145,20 @@ final class SignalsValuesCommand extends ClientCommand {
         name,
         spec,
         training.keyColumn(name),
-        knownFrom(client, serving).toEpochMilli(),
+        spec.events().stream().anyMatch(spec::keepsVersions) ? knownFromMs(client, serving) : 0,
         new NamespaceItems(items));
+  }
+
+  private static long knownFromMs(ByssusClient client, GenerationDescription generation) {
+    try {
+      return knownFrom(client, generation).toEpochMilli();
+    } catch (ByssusClientException e) {
+      if (e.code() != ErrorCode.PERMISSION_DENIED) {
+        throw e;
+      }
+      // The caller may not describe the inputs, which were all loaded before the generation served.
+      return generation.firstServed().orElse(generation.applied()).toEpochMilli();
+    }
   }
 
   /** The time after which a generation has read every commit of its change sources. */

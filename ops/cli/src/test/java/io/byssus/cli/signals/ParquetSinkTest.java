@@ -144,7 +144,7 @@ final class ParquetSinkTest {
 
     write(
         ("{\"user\":\"7\",\"time\":%1$d,\"tags\":[1,null]}\n"
-             + "{\"user\":\"8\",\"time\":%1$d,\"more\":{\"a\":1}}")
+                + "{\"user\":\"8\",\"time\":%1$d,\"more\":{\"a\":1}}")
             .formatted(NOW.toEpochMilli()));
     assertEquals(
         List.of("user VARCHAR", TIME, "tags BIGINT[]", "more VARCHAR", "count_1h BIGINT"),
@@ -158,8 +158,8 @@ final class ParquetSinkTest {
     Path labels = folder.resolve("labels.parquet");
     TrainingRun.duckDb(
         ("COPY (SELECT 7 AS user, %d AS time, 1.50 AS d, 2::DOUBLE AS f, unnest([NULL, 'x'::BLOB])"
-             + " AS b, TIMESTAMP_NS '2026-01-01 10:00:00.000000001' AS ns, {'n': ['1']} AS s) TO"
-             + " '%s'")
+                + " AS b, TIMESTAMP_NS '2026-01-01 10:00:00.000000001' AS ns, {'n': ['1']} AS s) TO"
+                + " '%s'")
             .formatted(NOW.toEpochMilli(), labels));
     run.run("", "--labels", labels.toString(), "--output", file().toString());
     assertEquals(

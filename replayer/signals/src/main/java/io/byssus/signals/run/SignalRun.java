@@ -112,7 +112,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
     this.environment = new RunEnvironment(context, forgotten, this::time, this::isLoading);
     this.eraser = new ResultEraser(names, plan, context, forgotten);
     this.schemas = new SchemaPrefetch(plan);
-    this.types = new SignalTypes(generation, context);
+    this.types = new SignalTypes(generation, context, counts::all);
     this.loop = new StreamsLoop(names.application(), this, context);
     this.meters =
         new Meters(
@@ -252,7 +252,6 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
   @Override
   public void look(KafkaStreams streams) throws ExecutionException, InterruptedException {
     copies.look(streams);
-    types.check(counts.all());
     try {
       sources.check();
       environment.update(topics);
@@ -383,6 +382,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
   public void close() {
     meters.close();
     loop.close();
+    types.close();
     eraser.close();
     sink.close();
   }

@@ -4,6 +4,7 @@ import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.internal.v1.GenerationReport;
+import io.byssus.runtime.ServiceLoop;
 import io.byssus.signals.spec.AggregateSpec;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.SpecTypes;
@@ -15,14 +16,15 @@ import io.byssus.tables.types.Values;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Determines the types of a generation, and finds out where a rebuild would compute other results.
- * One thread updates it; any thread reports.
+ * It owns a thread for that, because a database can take a minute to respond.
  */
-final class SignalTypes {
+final class SignalTypes implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(SignalTypes.class);
   private static final Duration CHECK_INTERVAL = Duration.ofMinutes(1);
   private static final String REBUILD =
@@ -30,13 +32,21 @@ final class SignalTypes {
 
   private final EventSpec spec;
   private final TypeAgreement agreement;
-  private Optional<StoredTypes> types = Optional.empty();
+  private final LongSupplier events;
+  private final ServiceLoop checks;
+  private boolean started;
+  private volatile Optional<StoredTypes> types = Optional.empty();
   private long checkedEvents = -1;
-  private long nextCheck = System.nanoTime();
   private volatile List<String> keyWarning = List.of();
   private volatile List<String> schemaWarnings = List.of();
 
-  SignalTypes(RunnableGeneration generation, ReplayerContext context) {
+  /** Starts nothing yet; {@code events} counts those that this process has read. */
+  SignalTypes(RunnableGeneration generation, ReplayerContext context, LongSupplier events) {
+    this.events = events;
+    this.checks =
+        ServiceLoop.named("types-" + generation.definition().name())
+            .interval(CHECK_INTERVAL)
+            .build(this::check);
     this.spec = (EventSpec) generation.spec();
     this.agreement = new TypeAgreement(generation, context);
   }
@@ -48,20 +58,24 @@ final class SignalTypes {
     keyWarning =
         types.flatMap(known -> Values.collationWarning(key, known.results().firstKey())).stream()
             .toList();
+    startChecks();
     return types;
   }
 
-  /**
-   * Compares the generation with the current tables, at most once a minute. An idle generation is
-   * checked only once, because a migration is followed by rows.
-   *
-   * @param events how many this process has read
-   */
-  void check(long events) {
-    if (events == checkedEvents || System.nanoTime() - nextCheck < 0) {
+  private synchronized void startChecks() {
+    if (!started
+        && spec.inputTables().stream().anyMatch(table -> !table.isDerived() || types.isEmpty())) {
+      started = true;
+      checks.start();
+    }
+  }
+
+  /** An idle generation is checked only once, because a migration is followed by rows. */
+  private void check() {
+    long read = events.getAsLong();
+    if (read == checkedEvents) {
       return;
     }
-    nextCheck = System.nanoTime() + CHECK_INTERVAL.toNanos();
     try {
       List<TableInput> captured =
           spec.inputTables().stream().filter(table -> !table.isDerived()).distinct().toList();
@@ -69,7 +83,7 @@ final class SignalTypes {
           TypeWarnings.of(spec, types, agreement.current(captured)).stream()
               .map(warning -> warning + REBUILD)
               .toList();
-      checkedEvents = events;
+      checkedEvents = read;
     } catch (RuntimeException e) {
       // The change source reports an unreachable database; the last warnings stay.
       log.info("Failed to check the column types of a definition: {}", e.toString());
@@ -79,5 +93,12 @@ final class SignalTypes {
   void addTo(GenerationReport.Builder report, PartStatus.Builder part) {
     agreement.addTo(report);
     part.addAllWarnings(keyWarning).addAllWarnings(schemaWarnings);
+  }
+
+  /** Does not wait for a database that hangs. */
+  @Override
+  public synchronized void close() {
+    started = true;
+    checks.stop();
   }
 }

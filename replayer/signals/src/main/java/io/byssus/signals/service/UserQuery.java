@@ -13,8 +13,10 @@ import io.byssus.proto.kv.v1.SortKeyRange;
 import io.byssus.proto.signals.v1.QueryRequest;
 import io.byssus.proto.signals.v1.Result;
 import io.byssus.proto.signals.v1.UserResults;
+import io.byssus.signals.spec.AggregateSpec;
 import io.byssus.signals.spec.IdOrder;
 import io.byssus.signals.spec.SignalKey;
+import io.byssus.signals.values.ItemVersion;
 import io.byssus.tables.RowKey;
 import java.util.Comparator;
 import java.util.List;
@@ -60,6 +62,8 @@ final class UserQuery {
     }
     if (request.hasToMs()) {
       range.setEnd(ByteString.copyFromUtf8(SignalKey.time(request.getToMs())));
+    } else if (name.endsWith(AggregateSpec.items(""))) {
+      range.setEnd(ByteString.copyFromUtf8(ItemVersion.ENDED));
     }
     this.scan =
         ScanRequest.newBuilder()

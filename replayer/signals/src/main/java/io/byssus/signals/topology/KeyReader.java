@@ -4,14 +4,17 @@ import com.google.protobuf.NullValue;
 import io.byssus.expressions.ValueType;
 import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.EventSpec;
+import io.byssus.signals.spec.SignalJoin;
+import io.byssus.signals.spec.SignalSpec;
 import io.byssus.signals.spec.SourceExpression;
 import io.byssus.signals.spec.SpecTypes;
 import io.byssus.tables.types.ReleasedValues;
 import io.byssus.tables.types.Values;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
-/** Evaluates a user, an id or a key as text; 7 and 7.0 are both "7". A text is unchanged. */
+/** Evaluates a user, an id or a key as text; 7 and 7.0 are both "7". */
 final class KeyReader {
   private final String what;
   private final SourceExpression expression;
@@ -30,16 +33,24 @@ final class KeyReader {
     this.what = what;
     this.source = source;
     this.expression = SourceExpression.key(text, source);
-    ValueType own = expression.type();
-    this.numbers =
-        Optional.of(shared.orElse(own))
-            .filter(type -> type.kind().isNumber())
-            .orElse(own.kind().isNumber() ? ValueType.DECIMAL : own);
+    this.numbers = shared.filter(type -> type.kind().isNumber()).orElse(expression.type());
   }
 
-  /** The type of a join's keys. If they are the users, they have the users' texts. */
+  /**
+   * The type of a join's keys. If they are the users, they have the users' texts. Otherwise they
+   * are decimals if either side's are.
+   */
   static ValueType joinKeyType(EventSpec spec) {
-    return spec.isKeyedByUser() ? SpecTypes.user(spec) : ValueType.UNKNOWN;
+    if (spec.isKeyedByUser()) {
+      return SpecTypes.user(spec);
+    }
+    SignalJoin join = ((SignalSpec) spec).join().orElseThrow();
+    boolean decimals =
+        Stream.concat(
+                spec.events().stream().map(source -> SourceExpression.key(join.to(), source)),
+                Stream.of(SourceExpression.key(join.source().user(), join.source())))
+            .anyMatch(key -> key.type().kind() == ValueType.Kind.DECIMAL);
+    return decimals ? ValueType.DECIMAL : ValueType.UNKNOWN;
   }
 
   String what() {
@@ -50,7 +61,8 @@ final class KeyReader {
   Optional<String> read(Map<String, Object> variables) throws BadEventException {
     Object value = expression.compiled().evaluate(variables);
     if (value instanceof String text) {
-      return Optional.of(text);
+      boolean isDecimal = numbers.kind() == ValueType.Kind.DECIMAL && Values.isDecimal(text);
+      return Optional.of(isDecimal ? Values.key(text, numbers) : text);
     }
     if (source.table().isPresent() && value instanceof NullValue) {
       return Optional.empty();

@@ -26,7 +26,7 @@ public record ItemVersion(
   public static final long CURRENT = Long.MAX_VALUE;
 
   /** Begins the sort keys of ended versions, which reads of current values therefore skip. */
-  static final String ENDED = "~";
+  public static final String ENDED = "~";
 
   /** An event that has no versions. */
   public static ItemVersion ofEvent(long timeMs, String id, SessionInputs inputs) {

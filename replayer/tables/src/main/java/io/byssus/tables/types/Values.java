@@ -97,7 +97,7 @@ public final class Values {
   }
 
   /** Whether a text has the form that capture gives a decimal. */
-  static boolean isDecimal(String text) {
+  public static boolean isDecimal(String text) {
     return DECIMAL.matcher(text).matches();
   }
 
