@@ -127,6 +127,7 @@ final class ColumnOverloads {
         CelFunctionBinding.from(
             COLUMN + "any_not_equals", any, any, (a, b) -> !ColumnValues.equal(a, b)),
         CelFunctionBinding.from(COLUMN + "any_in_list", any, List.class, ColumnOverloads::contains),
+        CelFunctionBinding.from(COLUMN + "in_map", any, Map.class, ColumnOverloads::hasKey),
         CelFunctionBinding.from(COLUMN + ExactSum.OVERLOAD, List.class, ColumnValues::sum),
         CelFunctionBinding.from(COLUMN + "int", quoted, ColumnValues::truncate),
         CelFunctionBinding.from(COLUMN + "double", quoted, QuotedNumber::doubleValue),
@@ -166,6 +167,9 @@ final class ColumnOverloads {
   }
 
   private static double compare(Object a, Object b) {
+    if (a instanceof String left && b instanceof String right) {
+      return TextOrder.comparable(left).compareTo(TextOrder.comparable(right));
+    }
     boolean texts =
         (a instanceof String && QuotedNumber.isInferred(b))
             || (b instanceof String && QuotedNumber.isInferred(a));
@@ -188,6 +192,10 @@ final class ColumnOverloads {
 
   private static boolean contains(Object wanted, List<?> items) {
     return items.stream().anyMatch(item -> ColumnValues.equal(wanted, item));
+  }
+
+  private static boolean hasKey(Object key, Map<?, ?> map) {
+    return map.containsKey(asKey(key)) || map.containsKey(asNumber(key));
   }
 
   private static Object asTexts(Object value) {
@@ -284,14 +292,18 @@ final class ColumnOverloads {
                   .orElse(function);
       overloads.stream()
           .filter(id -> !id.startsWith("any_") && !id.endsWith("_uint64"))
+          .filter(id -> function.equals("_+_") || !id.endsWith("_string"))
           .forEach(result::add);
       Stream.of("nn", "ns", "sn").forEach(operands -> result.add(prefix + operands));
-      if (!function.equals("_+_") && !ORDERINGS.containsKey(function)) {
+      if (!function.equals("_+_")) {
         result.add(prefix + "ss");
       }
       return result;
     }
     overloads.forEach(id -> result.add(REPLACED.contains(id) ? COLUMN + id : id));
+    if (options.textKeys() && overloads.contains("any_in_list") && result.remove("in_map")) {
+      result.add(COLUMN + "in_map");
+    }
     if (UNARY.contains(function)) {
       result.add(COLUMN + function);
     }

@@ -51,9 +51,14 @@ row.real * row.total > 0; boolean; true
 row.zip + row.city; text; "109"
 row.zip < row.city; boolean; true
 row.a < row.b; boolean; false
+row.at < '2026-01-01T00:00:00.500Z'; boolean; true
+row.at >= '2026-01-01T00:00:00.500Z'; boolean; false
+row.at > '2026-01-01T00:00:00'; boolean; false
+row.at >= '2026'; boolean; true
 row.a; json; "10"
 row.m[row.id]; json; 1
 row.id in row.m; boolean; true
+row.price in row.m; boolean; false
 int(row.total); integer; 987654321098765
 string(row.total); text; "987654321098765.43"
 type(row.total) == double; boolean; true

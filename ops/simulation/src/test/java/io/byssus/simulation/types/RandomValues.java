@@ -3,6 +3,7 @@ package io.byssus.simulation.types;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 
 /** Generates expressions and conditions over the fields of a row. */
 final class RandomValues {
@@ -65,7 +66,10 @@ final class RandomValues {
     Field b = partner(a, fields);
     String operator = pick(List.of("<", ">=", "==", "!="));
     String sql = operator.replace("==", "=");
-    if (!a.family().isNumeric() && a.family() != Family.TEXT) {
+    boolean times =
+        a.type().equals(b.type())
+            && Set.of("time", "DATE", "DATETIME(6)", "TIMESTAMP(6)").contains(a.type().declared());
+    if (!a.family().isNumeric() && a.family() != Family.TEXT && !times) {
       return Optional.empty();
     } else if (a.family().isNumeric() && random.nextBoolean()) {
       String literal = pick(List.of("0.3", "2.5", "7", "-1"));

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.byssus.expressions.JsonNumbers;
 import io.byssus.expressions.QuotedNumber;
+import io.byssus.expressions.TextOrder;
 import io.byssus.expressions.ValueType;
 import io.byssus.expressions.ValueType.Kind;
 import java.math.BigDecimal;
@@ -45,7 +46,6 @@ public final class Values {
   private static final Pattern NUMBER =
       Pattern.compile("[-+]?(\\d++([.]\\d*+)?|[.]\\d++)([eE][-+]?\\d{1,9})?");
   private static final Pattern DECIMAL = Pattern.compile("-?(0|[1-9]\\d{0,199})([.]\\d{1,200})?");
-  private static final Pattern TIMESTAMP = Pattern.compile("[-\\d]{10}T[:.\\d]{8,18}Z");
 
   private Values() {}
 
@@ -112,10 +112,7 @@ public final class Values {
         return text;
       }
     }
-    // 10:00:00Z is earlier than 10:00:00.5Z, although Z follows the point.
-    return type.equals(ValueType.UNKNOWN) && TIMESTAMP.matcher(text).matches()
-        ? text.substring(0, text.length() - 1)
-        : text;
+    return type.equals(ValueType.UNKNOWN) ? TextOrder.comparable(text) : text;
   }
 
   /** The first characters. It has no unpaired surrogate, which the store would change. */
