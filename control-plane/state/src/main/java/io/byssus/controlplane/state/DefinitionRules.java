@@ -267,6 +267,10 @@ final class DefinitionRules {
                   .filter(name -> !generation.containsNamespaces(name))
                   .forEach(name -> generation.putFirstServedMs(name, nowMs));
             }
+            if (state.format() >= Formats.TYPES
+                && generation.getState() == GenerationState.BUILDING) {
+              generation.setServedMs(nowMs);
+            }
             generation.putAllNamespaces(command.getNamespacesMap());
           }
         });

@@ -7,10 +7,22 @@ import io.byssus.model.Formats;
 import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.proto.internal.v1.StoreTypesCommand;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class TypeRulesTest {
   private final LiveState live = LiveState.ready(1, 1, 1);
+
+  @Test
+  void aGenerationWithoutNamespacesRecordsWhenItFirstServed() {
+    live.granted(DefinitionCommands.raise(Formats.TYPES));
+    live.granted(DefinitionCommands.store(1, DefinitionCommands.text("ChangeSource", "s", "a")));
+    live.granted(DefinitionCommands.serve(5, 1, Map.of()));
+    live.granted(DefinitionCommands.serve(9, 1, Map.of()));
+
+    assertEquals(
+        5, live.state().definitions().generation(1).orElseThrow().generation().getServedMs());
+  }
 
   @Test
   void onlyAGenerationOfFormat5StoresTypesAndTheFirstProposalWins() {

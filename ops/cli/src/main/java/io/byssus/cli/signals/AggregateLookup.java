@@ -1,11 +1,13 @@
 package io.byssus.cli.signals;
 
 import io.byssus.cli.imports.WholeRow.Cell;
+import io.byssus.client.definitions.GenerationInput;
 import io.byssus.expressions.ValueType;
 import io.byssus.signals.spec.AggregateSpec;
+import io.byssus.signals.spec.SpecTypes;
 import io.byssus.signals.values.Fold;
 import io.byssus.signals.values.PastValues;
-import java.time.Instant;
+import io.byssus.tables.TableInput;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -25,7 +27,8 @@ final class AggregateLookup {
   private final String name;
   private final AggregateSpec spec;
   private final String keyColumn;
-  private final long knownFromMs;
+  private final KnownPast past;
+  private final boolean keepsVersions;
   private final ItemStore items;
   private final AtomicLong estimated = new AtomicLong();
   private final AtomicLong unmatched = new AtomicLong();
@@ -37,14 +40,14 @@ final class AggregateLookup {
   /**
    * @param spec with the generation's types
    * @param keyColumn the labels' column with this Aggregate's keys
-   * @param knownFromMs see {@link PastValues#read}
    */
   AggregateLookup(
-      String name, AggregateSpec spec, String keyColumn, long knownFromMs, ItemStore items) {
+      String name, AggregateSpec spec, String keyColumn, KnownPast past, ItemStore items) {
     this.name = name;
     this.spec = spec;
     this.keyColumn = keyColumn;
-    this.knownFromMs = knownFromMs;
+    this.past = past;
+    this.keepsVersions = spec.events().stream().anyMatch(spec::keepsVersions);
     this.items = items;
   }
 
@@ -76,14 +79,18 @@ final class AggregateLookup {
         PastValues.read(
             spec,
             timesMs,
-            knownFromMs,
+            past.fromMs(),
             (from, to, visitor) ->
                 items.of(key).scan(from, to, visitor.andThen((at, item) -> found.set(true))));
     if (!found.get() && !items.has(key)) {
       unmatched.addAndGet(timesMs.size());
       example.updateAndGet(other -> other == null || key.compareTo(other) < 0 ? key : other);
     }
-    estimated.addAndGet(results.stream().filter(PastValues.Result::estimated).count());
+    for (int i = 0; i < results.size(); i++) {
+      boolean unknown =
+          keepsVersions ? past.isInGap(timesMs.get(i)) : past.unversioned().isPresent();
+      estimated.addAndGet(unknown || results.get(i).estimated() ? 1 : 0);
+    }
     return results.stream().map(PastValues.Result::json).toList();
   }
 
@@ -135,11 +142,23 @@ final class AggregateLookup {
     if (spec.events().get(0).type().isEmpty()) {
       return "its generation was created before cluster format 5 and keeps no earlier versions;"
           + " apply a changed definition to rebuild it";
-    } else if (spec.events().stream().anyMatch(spec::lacksVersions)) {
-      return "it keeps no earlier versions of results that it counts under another user";
+    } else if (!keepsVersions && past.unversioned().isPresent()) {
+      GenerationInput input = past.unversioned().get();
+      return input.kind().equals(TableInput.SINK)
+          ? "it keeps no earlier versions of the responses of Sink " + input.name()
+          : format(
+              "%s %s was created before cluster format 5; apply a changed definition to rebuild it",
+              input.kind(), input.name());
     }
-    return "the rows' versions are unknown before their first snapshot, or before "
-        + Instant.ofEpochMilli(knownFromMs);
+    return spec.events().stream()
+        .filter(spec::lacksVersions)
+        .findFirst()
+        .map(
+            source ->
+                SpecTypes.isMutable(source)
+                    ? "it keeps no earlier versions of results that it counts under another user"
+                    : "it keeps no earlier versions of a view that reads no captured table")
+        .orElseGet(past::limits);
   }
 
   private static String format(String pattern, Object... arguments) {

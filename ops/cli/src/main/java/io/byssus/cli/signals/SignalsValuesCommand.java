@@ -7,23 +7,17 @@ import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
 import io.byssus.cli.text.Table;
 import io.byssus.client.ByssusClient;
-import io.byssus.client.ByssusClientException;
 import io.byssus.client.Namespace;
 import io.byssus.client.definitions.GenerationDescription;
-import io.byssus.client.definitions.GenerationInput;
 import io.byssus.client.signals.KeyValues;
 import io.byssus.definitions.yaml.Definitions;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.signals.spec.AggregateSpec;
 import io.byssus.signals.spec.SpecTypes;
-import io.byssus.sinks.tracking.MissedDeletions;
-import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.types.StoredTypes;
 import java.io.IOException;
 import java.time.Clock;
-import java.time.Instant;
-import java.util.Collections;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -145,39 +139,12 @@ final class SignalsValuesCommand extends ClientCommand {
         name,
         spec,
         training.keyColumn(name),
-        spec.events().stream().anyMatch(spec::keepsVersions) ? knownFromMs(client, serving) : 0,
+        KnownPast.of(
+            serving,
+            input ->
+                client.definitions().get(input.kind(), input.name()).generations().stream()
+                    .filter(generation -> generation.number() == input.generation())
+                    .findFirst()),
         new NamespaceItems(items));
-  }
-
-  private static long knownFromMs(ByssusClient client, GenerationDescription generation) {
-    try {
-      return knownFrom(client, generation).toEpochMilli();
-    } catch (ByssusClientException e) {
-      if (e.code() != ErrorCode.PERMISSION_DENIED) {
-        throw e;
-      }
-      // The caller may not describe the inputs, which were all loaded before the generation served.
-      return generation.firstServed().orElse(generation.applied()).toEpochMilli();
-    }
-  }
-
-  /** The time after which a generation has read every commit of its change sources. */
-  private static Instant knownFrom(ByssusClient client, GenerationDescription generation) {
-    Instant known = generation.applied().minus(MissedDeletions.COMPACTION_LAG);
-    for (GenerationInput input : generation.inputs()) {
-      for (GenerationDescription from :
-          client.definitions().get(input.kind(), input.name()).generations()) {
-        if (from.number() != input.generation()) {
-          continue;
-        }
-        // The records of a first load have the time of that load, and not of their commits.
-        Instant loaded =
-            input.kind().equals(ChangeTopics.SOURCE_KIND)
-                ? from.applied()
-                : from.firstServed().orElse(from.applied());
-        known = Collections.max(List.of(known, loaded, knownFrom(client, from)));
-      }
-    }
-    return known;
   }
 }

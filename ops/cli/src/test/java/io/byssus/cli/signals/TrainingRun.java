@@ -39,7 +39,7 @@ final class TrainingRun implements ItemStore {
   static final Instant NOW = Instant.parse("2026-01-01T12:00:00Z");
 
   final AtomicInteger scans = new AtomicInteger();
-  long knownFromMs;
+  KnownPast past = new KnownPast(0, List.of(), Optional.empty(), false);
 
   private final Map<String, AggregateSpec> specs = new LinkedHashMap<>();
   private final Map<String, NavigableMap<String, byte[]>> items = new TreeMap<>();
@@ -111,8 +111,7 @@ final class TrainingRun implements ItemStore {
     List<AggregateLookup> lookups = new ArrayList<>();
     specs.forEach(
         (name, spec) ->
-            lookups.add(
-                new AggregateLookup(name, spec, options.keyColumn(name), knownFromMs, this)));
+            lookups.add(new AggregateLookup(name, spec, options.keyColumn(name), past, this)));
     var out = new ByteArrayOutputStream();
     err.reset();
     options.run(

@@ -250,7 +250,7 @@ public record AggregateSpec(
           Optional.empty(),
           List.of(),
           values(spec, TableSource.ROW_VARIABLES, false),
-          keepFor(spec).orElse(Duration.ZERO),
+          keepFor(spec, Duration.ZERO),
           SignalSpec.partitions(spec),
           ValueType.UNKNOWN);
     }
@@ -295,17 +295,15 @@ public record AggregateSpec(
           by,
           names.stream().map(Window::parse).toList(),
           values,
-          keepFor(spec).orElse(DEFAULT_KEEP_FOR),
+          keepFor(spec, DEFAULT_KEEP_FOR),
           SignalSpec.partitions(spec),
           ValueType.UNKNOWN);
     }
 
-    private static Optional<Duration> keepFor(Section spec) {
+    private static Duration keepFor(Section spec, Duration fallback) {
       return spec.duration("keepFor", Duration.ZERO, MAX_DURATION)
-          .about(
-              "how old the times of a training set may be; by default 1h over events, and 0s over a"
-                  + " table")
-          .optional();
+          .about("how old the times of a training set may be; over a table, the default is 0s")
+          .orElse(fallback);
     }
 
     private static List<String> windows(Section spec, String about) {

@@ -155,7 +155,7 @@ public final class SpecTypes {
   }
 
   /** Whether a later commit in a database can change an event of a source. */
-  static boolean isMutable(EventSource source) {
+  public static boolean isMutable(EventSource source) {
     return source.mode() != TableSource.Mode.CHANGES
         && source.type().filter(TableType::mutable).isPresent();
   }

@@ -86,6 +86,8 @@ public final class TypeWarnings {
   /** The fields of a source that the definition's expressions name. */
   private static Set<String> columns(EventSpec spec, EventSource source) {
     List<String> texts = new ArrayList<>(List.of(source.user(), source.where()));
+    texts.add(source.time().expression());
+    source.id().ifPresent(texts::add);
     source.table().flatMap(TableSource::condition).ifPresent(texts::add);
     values(spec).forEach(value -> texts.add(value.of()));
     if (spec instanceof AggregateSpec aggregate) {

@@ -7,6 +7,7 @@ import io.byssus.signals.spec.TableSource;
 import io.byssus.signals.state.Commit;
 import io.byssus.signals.state.Environment;
 import io.byssus.sinks.tracking.Envelope;
+import io.byssus.tables.ComputedTime;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -42,6 +43,7 @@ abstract class ReadStep implements Processor<byte[], byte[], byte[], Outgoing> {
   /** If not, a record's headers are its producer's, and can have any name. */
   private final boolean followsRowStep;
 
+  private final boolean readsResults;
   private final boolean keepsVersions;
 
   /** Of the current record; null between records, and unless versions are kept. */
@@ -56,6 +58,7 @@ abstract class ReadStep implements Processor<byte[], byte[], byte[], Outgoing> {
     this.counts = counts;
     this.keepsVersions =
         plan.spec() instanceof AggregateSpec aggregate && aggregate.keepsVersions(source);
+    this.readsResults = source.readsResults();
     this.followsRowStep = source.mode() != TableSource.Mode.ROWS;
   }
 
@@ -94,10 +97,11 @@ abstract class ReadStep implements Processor<byte[], byte[], byte[], Outgoing> {
     // The deletions of a sweep or an expiry can come from a timer, which has no topic.
     Optional<RecordMetadata> place = context.recordMetadata().filter(at -> at.topic() != null);
     boolean old = place.isPresent() && histories.contains(place.get().topic());
+    long timeMs =
+        readsResults ? ComputedTime.of(read.headers(), read.timestamp()) : read.timestamp();
     // Kafka compacts results by their age, and refuses timestamps in the future.
     Record<byte[], byte[]> record =
-        read.withTimestamp(
-            old ? context.currentSystemTimeMs() : Math.min(read.timestamp(), CLOCK.millis()));
+        read.withTimestamp(old ? context.currentSystemTimeMs() : Math.min(timeMs, CLOCK.millis()));
     List<Record<byte[], Outgoing>> next = new ArrayList<>();
     boolean readable = true;
     List<ReadEvent> events = List.of();

@@ -11,6 +11,7 @@ import io.byssus.signals.state.Environment;
 import io.byssus.sinks.tracking.RowProjection;
 import io.byssus.sinks.tracking.RowTracker;
 import io.byssus.sinks.tracking.TrackedChange;
+import io.byssus.tables.ComputedTime;
 import io.byssus.tables.ControlRecords;
 import io.byssus.tables.TableRecord;
 import io.byssus.tables.namespace.NamespaceOrigin;
@@ -101,7 +102,8 @@ final class RowStep implements Processor<byte[], byte[], byte[], byte[]>, RowPro
     long nowMs = context.currentSystemTimeMs();
     boolean control = ControlRecords.isKey(record.key());
     try {
-      tracker.apply(record.key(), record.value(), offset, record.timestamp(), nowMs);
+      long timeMs = ComputedTime.of(record.headers(), record.timestamp());
+      tracker.apply(record.key(), record.value(), offset, timeMs, nowMs);
     } catch (RowTracker.UnreadableException e) {
       if (control) {
         // It may be a sweep of a newer release, which must not be skipped.

@@ -71,6 +71,9 @@ final class TypeWarningsTest {
         List.of("shop.t.x is now integer"),
         warnings(computing("max"), Optional.of("text"), "integer"));
     assertEquals(
+        List.of("shop.t.x is now timestamp"),
+        warnings(computing("max"), Optional.of("text"), "timestamp"));
+    assertEquals(
         List.of(),
         warnings(computing("max"), Optional.of("decimal(2 places)"), "decimal(4 places)"));
   }

@@ -16,6 +16,7 @@ import io.byssus.signals.spec.AggregateSpec;
 import io.byssus.signals.spec.SpecTypes;
 import io.byssus.signals.state.PartitionState;
 import io.byssus.signals.values.PastValues;
+import io.byssus.tables.ComputedTime;
 import io.byssus.tables.types.StoredTypes;
 import io.byssus.tables.types.TableType;
 import io.byssus.testkit.RandomRuns;
@@ -91,6 +92,13 @@ final class TrainingSetsDifferentialTest {
       trial.add("input", TableLog.record(change.key(), change.value(), commitMs + lagMs));
     }
 
+    /** A view's record, which has the timestamp of an earlier change in its batch. */
+    void document(int id, String row, long computedMs, long batchMs) {
+      TestRecord<byte[], byte[]> document = TableLog.result(id, row, computedMs - batchMs);
+      ComputedTime.headers(computedMs).forEach(document.headers()::add);
+      trial.add("input", document);
+    }
+
     ServedAggregate at(long timeMs) {
       trial.reach(timeMs);
       assertEquals(List.of(), trial.problems());
@@ -164,8 +172,13 @@ final class TrainingSetsDifferentialTest {
           Math.max(
               capturedMs,
               nowMs + (captured && random.nextInt(5) == 0 ? random.nextInt(20_000) : 0));
-      live.change(captured ? op : "u", id, json, nowMs, 0);
-      past.change(captured ? op : "u", id, json, nowMs, capturedMs - nowMs);
+      if (captured) {
+        live.change(op, id, json, nowMs, 0);
+        past.change(op, id, json, nowMs, capturedMs - nowMs);
+      } else {
+        live.document(id, json, nowMs, 0);
+        past.document(id, json, nowMs, step < 3 ? 0 : random.nextInt(5_000));
+      }
       if (step >= 3 && random.nextInt(3) > 0) {
         nowMs += random.nextBoolean() ? 1 : 1_000L * random.nextInt(1, 4);
         timesMs.add(nowMs);

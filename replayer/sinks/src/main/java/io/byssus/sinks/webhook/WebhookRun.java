@@ -24,6 +24,7 @@ import io.byssus.sinks.tracking.TrackerRun;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.TopicClock.Stage;
+import io.byssus.tables.types.ReleasedValues;
 import io.byssus.tables.types.TypeAgreement;
 import java.time.Clock;
 import java.time.Duration;
@@ -54,6 +55,7 @@ public final class WebhookRun implements GenerationRun {
   private final ReplayerContext context;
   private final TypeAgreement types;
   private final WebhookFormat format;
+  private final boolean roundsTotals;
   private final WebhookSecrets secrets;
   private final WebhookMeters meters;
   private final TrackerRun tracker;
@@ -84,6 +86,8 @@ public final class WebhookRun implements GenerationRun {
             spec.body(),
             sink.from().kind().equals(TableInput.SEGMENT),
             () -> types.agreeOnInput(sink.inputTables().get(0)));
+    this.roundsTotals =
+        !generation.typed() && !spec.body().isEmpty() && ReleasedValues.hasTotals(sink.from());
     this.secrets = new WebhookSecrets(spec, context.secrets());
     this.loop =
         ServiceLoop.named(names.application(number))
@@ -348,6 +352,11 @@ public final class WebhookRun implements GenerationRun {
     }
     if (!format.problem().isEmpty()) {
       part.addWarnings("a field of 'body' was null, because it failed: " + format.problem());
+    }
+    if (roundsTotals) {
+      part.addWarnings(
+          ReleasedValues.warning("the totals in 'body'")
+              + "To rebuild it, change it, for example by putting an expression in parentheses");
     }
     offsets.map(OffsetBackup::warnings).ifPresent(part::addAllWarnings);
     if (meters.deadLetters() > 0) {

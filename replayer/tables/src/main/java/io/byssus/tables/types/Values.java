@@ -221,7 +221,7 @@ public final class Values {
     Set<Kind> texts = EnumSet.of(Kind.TEXT, Kind.CASELESS_TEXT, Kind.UUID);
     // A column that was added later has no type, which is enough for text.
     return built.kind() == current.kind()
-        || ((texts.contains(built.kind()) || built.kind() == Kind.JSON)
-            && !current.kind().isNumber());
+        || texts.containsAll(List.of(built.kind(), current.kind()))
+        || (built.kind() == Kind.JSON && !current.kind().isNumber());
   }
 }

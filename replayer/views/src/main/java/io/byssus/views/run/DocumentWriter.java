@@ -3,9 +3,11 @@ package io.byssus.views.run;
 import io.byssus.replayer.OffsetBackup;
 import io.byssus.replayer.streams.StreamsSettings;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.tables.ComputedTime;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.ViewNames;
 import io.byssus.views.pipeline.EmittedDocuments;
+import java.time.Clock;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -22,6 +24,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.header.Header;
 
 /**
  * Collects the notifications of one consumer, and writes their documents together with the offsets,
@@ -154,6 +157,7 @@ final class DocumentWriter implements AutoCloseable {
 
   private void send(TopicPartition from, Map<RowKey, Optional<byte[]>> documents) {
     String topic = names.topics().topic(names.documents());
+    List<Header> computed = ComputedTime.headers(Clock.systemUTC().millis());
     documents.forEach(
         (id, document) -> {
           // If a send fails, so does the commit.
@@ -164,7 +168,8 @@ final class DocumentWriter implements AutoCloseable {
                       from.partition(),
                       notified.notifiedMs(from),
                       DocumentRecords.key(id),
-                      DocumentRecords.value(document)));
+                      DocumentRecords.value(document),
+                      computed));
         });
   }
 

@@ -207,15 +207,18 @@ public final class JoinResolver {
     if (types.isEmpty() || !(holder.isDerived() || target.isDerived())) {
       return false;
     }
-    List<ValueType> both =
-        List.of(
-            types.get(holder).row().field(column.name()),
-            types.get(target).row().field(key.name()));
+    List<ValueType> both = List.of(joinedType(holder, column), joinedType(target, key));
     return both.stream()
             .allMatch(
                 type -> type.kind() == ValueType.Kind.DECIMAL || type.equals(ValueType.INTEGER))
         && both.stream()
             .anyMatch(type -> type.kind() == ValueType.Kind.DECIMAL && type.scale() != 0);
+  }
+
+  /** A result's field without a type takes the other side's comparison, as an integer does. */
+  private ValueType joinedType(ViewTable table, Column column) {
+    ValueType type = types.get(table).row().field(column.name());
+    return table.isDerived() && type.equals(ValueType.UNKNOWN) ? ValueType.INTEGER : type;
   }
 
   private Optional<Comparison> compare(Column column, Column key) {

@@ -79,6 +79,20 @@ final class ResultJoinsTest {
     }
   }
 
+  @Test
+  void aNumberWithoutATypeJoinsADecimalKey() throws IOException {
+    var type = new TableType(ValueType.Row.UNTYPED, List.of(ValueType.decimal(2)), true);
+    String spec =
+        "from: View/items, joins: [{name: sold, one: Aggregate/sales, by: price}], document: {sold:"
+            + " row.sold.count}";
+    var none = new SourceDatabases(name -> null, file -> "");
+    try (var view = new LocalView(none, yaml("View", spec), Formats.TYPES, type.withKeyFields())) {
+      view.write("View/items", List.of(row("{'price':7.5}", "1")));
+      view.write("Aggregate/sales", List.of(row("{'count':3}", "7.50")));
+      assertEquals("{'sold':3}", document(view, "1"));
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"ada", "7", "", "~", "~~", "~0", "a/b", "zoë"})
   void resultsAreFoundByTheTextOfTheirUser(String user) throws IOException {

@@ -86,7 +86,10 @@ public final class DefinitionCodec {
         Optional.of(generation.getTypes())
             .filter(any -> generation.hasTypes())
             .map(types -> new GenerationDescription.Types(types.getResults(), types.getInputs())),
-        generation.getFirstServedMsMap().values().stream()
+        Stream.concat(
+                generation.getFirstServedMsMap().values().stream(),
+                Stream.of(generation.getServedMs()))
+            .filter(millis -> millis > 0)
             .min(Long::compare)
             .map(Instant::ofEpochMilli));
   }
