@@ -2,17 +2,22 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { diffLines } from '../../dispatcher/src/main/resources/console/pages/pipelines/diff.js';
-import {
-  assess,
-  isTablePart,
-  lagText,
-  readersOf,
-} from '../../dispatcher/src/main/resources/console/pages/pipelines/health.js';
+import { assess, lagText, readersOf } from '../../dispatcher/src/main/resources/console/pages/pipelines/health.js';
 import { layOut } from '../../dispatcher/src/main/resources/console/pages/pipelines/layout.js';
 import { nodesOf } from '../../dispatcher/src/main/resources/console/pages/pipelines/nodes.js';
 
+const ROLES = {
+  capture: 'CAPTURE',
+  documents: 'INPUT',
+  events: 'INPUT',
+  '2 more parts': 'SHARE',
+  'dead letters': 'NOTICE',
+  names: 'NOTICE',
+  stopped: 'NOTICE',
+};
 const part = (name, fields) => ({
   part: name,
+  role: ROLES[name] ?? 'TABLE',
   error: '',
   progress: '',
   warnings: [],
@@ -65,7 +70,7 @@ test('the lag of a view includes the rows that it has not read yet', () => {
 test('a failing table makes only its direct and indirect readers stale', () => {
   const inputs = [{ kind: 'View', name: 'reader-2', generation: 2 }];
   const all = assess([
-    source(part('shop.orders', { error: 'no primary key' })),
+    source(part('shop.orders', { role: 'CAPTURED_TABLE', error: 'no primary key' })),
     reader('View', 2, 'shop.orders'),
     reader('View', 3, 'shop.order'),
     reader('Sink', 4, 's*p.*ers'),
@@ -107,26 +112,22 @@ test('a replayer that reports no rate is not taken for a stalled one', () => {
   assert.deepEqual([state, rate, lag], ['Serving', undefined, 500]);
 });
 
-test('an unmatched entry and a problem with a name are not tables', () => {
-  const unmatched = 'ChangeSource shop has captured no table that matches shop.b';
-  const parts = [
-    part('shop.a', { error: 'no primary key' }),
-    part('shop.first name'),
-    part('shop.a name', { error: 'the namespace name is too long' }),
-    part('shop.b', { progress: `${unmatched} yet` }),
-    part('shop.b', { warnings: [`${unmatched}; check 'tables'`] }),
-  ];
-  assert.deepEqual(parts.filter(isTablePart), parts.slice(0, 2));
+test('a webhook has a rate and a lag whatever its name is, and a paused source makes its readers stale', () => {
+  const hook = part('webhook receiver:8080', { role: 'SHARE', recordsPerSecond: 5, lagRecords: '20' });
+  const [{ rate, lag }] = assess([reader('Sink', 2, 'shop.a', replayers([hook]))]);
+  assert.deepEqual([rate, lag], [5, 20]);
+  const paused = { ...source(), pause: { sinceMs: '1', author: '' } };
+  assert.deepEqual(states(paused, reader('View', 2, 'shop.a')), ['Paused', 'Stale']);
 });
 
 test('a task that has not started is an error only if readers depend on it', () => {
-  const status = replayers([part('events', { error: 'it has not started yet' })]);
+  const status = replayers([part('events', { state: 'STARTING', error: 'it has not started yet' })]);
   const signal = (number, state) => definition('Signal', state, [generation(number, status, { state })]);
   assert.deepEqual(states(signal(1, 'BUILDING'), signal(2, 'SERVING')), ['Building', 'Error']);
 });
 
 test('a definition that the control plane marks as stopped shows its cause, and makes its readers stale', () => {
-  const stop = { nodeId: '', parts: [part('stopped', { error: 'it waits for Kafka Connect' })] };
+  const stop = { nodeId: '', parts: [part('stopped', { reason: 'NOT_RUNNING', error: 'it waits for Kafka Connect' })] };
   const stopped = definition('ChangeSource', 'shop', [generation(1, [stop, ...replayers([])])]);
   const view = reader('View', 2, 'shop.a');
   assert.deepEqual(states(stopped, view), ['Stopped', 'Stale']);
@@ -135,8 +136,8 @@ test('a definition that the control plane marks as stopped shows its cause, and 
 
 test('frozen, stopped, waiting and failing generations are distinguished', () => {
   const running = replayers([part('events')]);
-  const rebuilt = (number, error) => {
-    const status = [{ nodeId: '', parts: [part('names', { error })] }, ...running];
+  const rebuilt = (number, state) => {
+    const status = [{ nodeId: '', parts: [part('names', { state, error: 'a reason' })] }, ...running];
     return definition('Signal', 'a', [
       generation(number, status, { state: 'BUILDING' }),
       generation(number + 1, running),
@@ -147,11 +148,8 @@ test('frozen, stopped, waiting and failing generations are distinguished', () =>
       definition('Signal', 'frozen', [generation(1, [], { frozen: true })]),
       definition('Signal', 'stopped', [generation(2, [])]),
       definition('Signal', 'new', [generation(3, [], { state: 'BUILDING', appliedMs: `${Date.now()}` })]),
-      rebuilt(
-        4,
-        'waiting for generation 9 of Signal b to be built; built and catching up: 7 records behind its source',
-      ),
-      rebuilt(6, 'the name a is taken'),
+      rebuilt(4, 'WAITING'),
+      rebuilt(6, 'FAILING'),
     ),
     ['Frozen', 'Not running', 'Building', 'Rebuilding', 'Rebuild fails'],
   );

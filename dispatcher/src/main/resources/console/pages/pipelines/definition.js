@@ -1,15 +1,16 @@
 // The page of one definition.
 import { call } from '../../lib/api.js';
 import { listDefinitions } from '../../lib/definitions.js';
-import { html } from '../../lib/preact.js';
+import { html, useState } from '../../lib/preact.js';
 import { useQuery } from '../../lib/query.js';
 import { href } from '../../lib/router.js';
 import { Loaded } from '../../lib/states.js';
-import { Badge, Page, Tabs } from '../../lib/ui.js';
+import { Badge, Notice, Page, Tabs } from '../../lib/ui.js';
 import { TableTail } from '../data/tail.js';
 import { DeadLetters } from './dead-letters.js';
 import { Generations, RollBack, Yaml } from './generations.js';
 import { assess, keyOf } from './health.js';
+import { PauseButton } from './pause.js';
 import { Status } from './status.js';
 import { Verifications } from './verifications.js';
 
@@ -49,10 +50,21 @@ export function DefinitionPage({ kind, name, query }) {
   }));
   const tab = tabs.find(({ id }) => id === query.get('tab'));
   const previous = health?.definition.generations.find(({ state }) => state === 'KEPT');
+  const [retained, setRetained] = useState(/** @type {string[]} */ ([]));
+  /** @param {string[]} warnings */
+  const paused = (warnings) => {
+    setRetained(warnings);
+    reload();
+  };
 
   return html`<${Page} title=${name} crumbs=${[['Pipelines', href(['pipelines'])]]}
     badge=${html`<${Badge}>${kind}<//>${health && html`<${Badge} tone=${health.tone}>${health.state}<//>`}`}
-    actions=${health && previous && html`<${RollBack} health=${health} target=${previous} onDone=${reload} />`}>
+    actions=${
+      health &&
+      html`<${PauseButton} definition=${health.definition} onDone=${paused} />
+        ${previous && html`<${RollBack} health=${health} target=${previous} onDone=${reload} />`}`
+    }>
+    ${health?.definition.pause && retained.map((text) => html`<${Notice} tone="warn" title="While it is paused">${text}<//>`)}
     <${Loaded} query=${loaded}>
       ${(/** @type {Awaited<ReturnType<typeof load>>} */ data) => html`<${Tabs} tabs=${tabs} current=${tab?.id ?? ''} />
         ${data.health && html`<${tab?.view ?? Status} ...${data} query=${query} reload=${reload} />`}`}

@@ -31,24 +31,16 @@ const STALE_AFTER_MS = 15_000;
 /** How long replayers may take to report a new generation. */
 const START_TIMEOUT_MS = 30_000;
 
-/** The control plane reports these normal steps of a build as an error. See GenerationPlanner.obstacles. */
-const BUILD_STEP = /^(waiting for generation |built and catching up)/;
-/** A replayer reports this error until a task has started. See StreamsLoop and ViewRun. */
-const NOT_STARTED = /^(it|the view) has not started yet$/;
-/** The sum of the parts that do not fit into a replayer's report. See ReportLimits. */
-const OMITTED_PARTS = /^\d+ more parts$/;
-
 /**
- * Returns the parts that all nodes report. The control plane's part has no `nodeId`.
+ * Returns the parts that all nodes report. The control plane's parts have no `nodeId`. The error of a part that only
+ * waits becomes its progress.
  * @param {Generation} generation
  */
 export function partsOf(generation) {
   return generation.status.flatMap(({ nodeId, parts }) =>
     parts.map((part) => {
-      const waits = nodeId
-        ? generation.state === 'BUILDING' && NOT_STARTED.test(part.error)
-        : part.error.split('; ').every((clause) => BUILD_STEP.test(clause));
-      return { ...part, nodeId, ...(waits && { running: true, error: '', progress: part.error }) };
+      const waits = part.state === 'WAITING' || (part.state === 'STARTING' && generation.state === 'BUILDING');
+      return { ...part, nodeId, ...(waits && { error: '', progress: part.error || part.progress }) };
     }),
   );
 }
@@ -58,17 +50,7 @@ export function partsOf(generation) {
  * @param {Generation} generation
  */
 export function stopReason(generation) {
-  return partsOf(generation).find(({ nodeId, part }) => !nodeId && part === 'stopped')?.error;
-}
-
-/**
- * Whether a part processes the table that it is named after, as DATABASE.TABLE. A sink also names parts after an entry
- * of `tables` that matches nothing, and after a table that has no usable namespace name. See SinkRun.report.
- * @param {byssus.definitions.v1.PartStatus} part
- */
-export function isTablePart({ part, error, progress, warnings }) {
-  const unmatched = [progress, ...warnings].some((text) => text.includes(`no table that matches ${part}`));
-  return part.includes('.') && !unmatched && !(error && part.endsWith(' name'));
+  return partsOf(generation).find(({ reason }) => reason === 'NOT_RUNNING')?.error;
 }
 
 /** @param {Definition} definition */
@@ -126,18 +108,16 @@ export function total(parts) {
 }
 
 /**
- * @param {string} kind
  * @param {Generation} generation
  * @returns {{rate?: number, lag?: number, lagMs?: number, freshness?: Freshness}}
  */
-export function figures(kind, generation) {
+function figures(generation) {
   const parts = partsOf(generation);
-  const tables = parts.filter((part) => isTablePart(part) || OMITTED_PARTS.test(part.part));
-  if (kind === 'Sink') return tables.length > 0 ? total(tables) : {};
-  const main = parts.filter(({ part }) => ['capture', 'documents', 'events'].includes(part));
-  if (main.length === 0) return {};
+  const tables = parts.filter(({ role }) => role === 'TABLE' || role === 'SHARE');
+  const main = parts.filter(({ role }) => role === 'INPUT' || role === 'CAPTURE');
+  if (main.length === 0) return tables.length > 0 ? total(tables) : {};
   const { rate } = total(main);
-  if (kind === 'ChangeSource') {
+  if (main.some(({ role }) => role === 'CAPTURE')) {
     const lags = main.flatMap(({ lagMs, error }) =>
       lagMs === undefined || (error && !Number(lagMs)) ? [] : Number(lagMs),
     );
@@ -186,6 +166,10 @@ function problemsOf(definition, generation) {
       "Run 'byssus admin rebuild-definitions' (in a restore drill, with --drill) to build a new generation.";
     return [problem('bad', 'Frozen', text)];
   }
+  if (definition.pause) {
+    const by = definition.pause.author && ` by ${definition.pause.author}`;
+    return [problem('warn', 'Paused', `The definition was paused${by}. It continues from its positions when resumed.`)];
+  }
   const stop = stopReason(generation);
   if (stop) return [problem('bad', 'Stopped', stop)];
   const parts = partsOf(generation);
@@ -198,10 +182,10 @@ function problemsOf(definition, generation) {
   // Several replayers may report the same error.
   const problems = /** @type {Map<string, Problem>} */ (new Map());
   for (const part of parts) {
-    const table = definition.kind === 'ChangeSource' && isTablePart(part) ? part.part : undefined;
+    const table = part.role === 'CAPTURED_TABLE' ? part.part : undefined;
     const found = part.error
       ? problem('bad', 'Error', part.error)
-      : table && part.warnings[0] && problem('warn', 'Suspect', part.warnings[0]);
+      : part.reason === 'TABLE_SUSPECT' && problem('warn', 'Suspect', part.warnings[0] ?? part.progress);
     const key = found ? `${table} ${found.text}` : '';
     if (found && !problems.has(key)) problems.set(key, { ...found, part: part.part, table });
   }
@@ -258,7 +242,9 @@ export function assess(definitions) {
     const reported = new Set([generation, newest].flatMap(partsOf).flatMap((part) => part.warnings));
     const warnings = [...reported].filter((warning) => !problems.some(({ text }) => text === warning));
     const summary = summarise(problems, causes, generation, newest);
-    return { definition, generation, ...figures(definition.kind, generation), problems, causes, warnings, ...summary };
+    // A paused definition does not measure its lag.
+    const measured = definition.pause ? { freshness: freshnessOf(generation) } : figures(generation);
+    return { definition, generation, ...measured, problems, causes, warnings, ...summary };
   });
 }
 
@@ -276,10 +262,8 @@ function summarise(problems, causes, generation, newest) {
   if (newest.state === 'REMOVING') return { tone: 'neutral', state: 'Removing' };
   if (freshnessOf(generation)?.stale) return { tone: 'warn', state: 'Stale' };
   if (newest.state === 'BUILDING') return { tone: 'info', state: newest === generation ? 'Building' : 'Rebuilding' };
-  // See QueueRun.report.
-  if (partsOf(generation).some(({ progress }) => progress.startsWith('paused; ')))
-    return { tone: 'warn', state: 'Paused' };
-  if (partsOf(generation).some(({ progress }) => progress.startsWith('blocked; ')))
-    return { tone: 'bad', state: 'Blocked' };
+  const reasons = partsOf(generation).map(({ reason }) => reason);
+  if (reasons.includes('QUEUE_PAUSED')) return { tone: 'warn', state: 'Paused' };
+  if (reasons.includes('QUEUE_BLOCKED')) return { tone: 'bad', state: 'Blocked' };
   return { tone: 'ok', state: 'Serving' };
 }

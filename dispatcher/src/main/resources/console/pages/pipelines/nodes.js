@@ -1,7 +1,7 @@
 // Builds the nodes of the graph: definitions, the tables and topics between them, and the receivers of webhooks.
 import { plural } from '../../lib/format.js';
 import { href } from '../../lib/href.js';
-import { isTablePart, keyOf, partsOf, readsTable, total } from './health.js';
+import { keyOf, partsOf, readsTable, total } from './health.js';
 
 /**
  * A node. `inputs` holds the ids of the nodes that it reads, and `detail` is its server or target.
@@ -46,7 +46,7 @@ export function nodesOf(all) {
 
   const definitions = all.map(({ definition, generation, rate, lag, lagMs, tone, state, warnings }) => {
     const { kind, name, reads, writes } = definition;
-    const parts = partsOf(generation).filter(isTablePart);
+    const parts = partsOf(generation).filter(({ role }) => role === 'TABLE');
     const inputs = (definition.generations[0]?.inputs ?? []).flatMap((input) => {
       if (input.kind !== 'ChangeSource') return `${input.kind}/${input.name}`;
       // A pattern is resolved by the tables for which the definition reports a part.

@@ -1,5 +1,5 @@
 // The Status tab of a definition: its problems and their causes, its figures, its inputs and readers, and its parts.
-import { clock, count, dateTime, duration, plural, rate } from '../../lib/format.js';
+import { clock, count, dateTime, duration, label, plural, rate } from '../../lib/format.js';
 import { html, useMemo } from '../../lib/preact.js';
 import { href } from '../../lib/router.js';
 import { may } from '../../lib/session.js';
@@ -108,9 +108,10 @@ const COLUMNS = [
   { title: 'Generation', class: 'number', cell: ({ generation }) => generation },
   {
     title: 'State',
-    cell: ({ running, error }) =>
-      html`<${Badge} tone=${error ? 'bad' : running ? 'ok' : 'warn'}>${error ? 'Error' : running ? 'Running' : 'Stopped'}<//>`,
+    cell: ({ state, error }) =>
+      html`<${Badge} tone=${error ? 'bad' : state === 'RUNNING' ? 'ok' : 'neutral'}>${label(state)}<//>`,
   },
+  { title: 'Reason', class: 'nowrap', cell: ({ reason }) => (reason === 'REASON_UNSPECIFIED' ? '' : reason) },
   { title: 'Records', class: 'number', cell: ({ records }) => count(records) },
   {
     title: 'Rate',
@@ -120,8 +121,8 @@ const COLUMNS = [
   {
     title: 'Lag',
     class: 'number',
-    cell: ({ part, lagRecords, lagMs }) =>
-      part === 'capture' ? (lagMs === undefined ? '–' : duration(lagMs)) : plural(Number(lagRecords), 'record'),
+    cell: ({ role, lagRecords, lagMs }) =>
+      role === 'CAPTURE' ? (lagMs === undefined ? '–' : duration(lagMs)) : plural(Number(lagRecords), 'record'),
   },
   {
     title: 'Activity',

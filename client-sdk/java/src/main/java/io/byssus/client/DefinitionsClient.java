@@ -5,6 +5,7 @@ import io.byssus.client.definitions.AppliedDefinition;
 import io.byssus.client.definitions.DefinitionDescription;
 import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.client.definitions.GenerationState;
+import io.byssus.client.definitions.PausedDefinition;
 import io.byssus.client.internal.admin.AdminChange;
 import io.byssus.client.internal.admin.DefinitionCodec;
 import io.byssus.clustermap.Pages;
@@ -15,7 +16,9 @@ import io.byssus.proto.definitions.v1.DeleteDefinitionRequest;
 import io.byssus.proto.definitions.v1.DeleteDefinitionResponse;
 import io.byssus.proto.definitions.v1.GetDefinitionRequest;
 import io.byssus.proto.definitions.v1.ListDefinitionsRequest;
+import io.byssus.proto.definitions.v1.PauseDefinitionRequest;
 import io.byssus.proto.definitions.v1.RebuildDefinitionRequest;
+import io.byssus.proto.definitions.v1.ResumeDefinitionRequest;
 import io.byssus.proto.definitions.v1.RollbackDefinitionRequest;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
@@ -171,6 +174,24 @@ public final class DefinitionsClient {
     var request = RebuildDefinitionRequest.newBuilder().setKind(kind).setName(name).build();
     return DefinitionCodec.definition(
         call(DefinitionServiceGrpc.getRebuildDefinitionMethod(), request).getDefinition());
+  }
+
+  /**
+   * Stops all generations of a definition until {@link #resume}. Its results stay readable, and it
+   * keeps its positions. Replayers stop within a few seconds; the call does not wait for that.
+   */
+  public PausedDefinition pause(String kind, String name) {
+    var request = PauseDefinitionRequest.newBuilder().setKind(kind).setName(name).build();
+    var response = call(DefinitionServiceGrpc.getPauseDefinitionMethod(), request);
+    return new PausedDefinition(
+        DefinitionCodec.definition(response.getDefinition()), response.getWarningsList());
+  }
+
+  /** Lets a paused definition continue from its positions. */
+  public DefinitionDescription resume(String kind, String name) {
+    var request = ResumeDefinitionRequest.newBuilder().setKind(kind).setName(name).build();
+    return DefinitionCodec.definition(
+        call(DefinitionServiceGrpc.getResumeDefinitionMethod(), request).getDefinition());
   }
 
   private <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {

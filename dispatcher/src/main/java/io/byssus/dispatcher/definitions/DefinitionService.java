@@ -1,5 +1,7 @@
 package io.byssus.dispatcher.definitions;
 
+import io.byssus.clustermap.health.ReleasedParts;
+import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.yaml.DefinitionKinds;
 import io.byssus.dispatcher.calls.LeaderCalls;
@@ -17,8 +19,12 @@ import io.byssus.proto.definitions.v1.GetDefinitionRequest;
 import io.byssus.proto.definitions.v1.GetDefinitionResponse;
 import io.byssus.proto.definitions.v1.ListDefinitionsRequest;
 import io.byssus.proto.definitions.v1.ListDefinitionsResponse;
+import io.byssus.proto.definitions.v1.PauseDefinitionRequest;
+import io.byssus.proto.definitions.v1.PauseDefinitionResponse;
 import io.byssus.proto.definitions.v1.RebuildDefinitionRequest;
 import io.byssus.proto.definitions.v1.RebuildDefinitionResponse;
+import io.byssus.proto.definitions.v1.ResumeDefinitionRequest;
+import io.byssus.proto.definitions.v1.ResumeDefinitionResponse;
 import io.byssus.proto.definitions.v1.RollbackDefinitionRequest;
 import io.byssus.proto.definitions.v1.RollbackDefinitionResponse;
 import io.byssus.proto.internal.v1.DefinitionText;
@@ -63,6 +69,8 @@ public final class DefinitionService implements BindableService {
         .unary(DefinitionServiceGrpc.getDeleteDefinitionMethod(), this::deleteDefinition)
         .unary(DefinitionServiceGrpc.getRollbackDefinitionMethod(), this::rollbackDefinition)
         .unary(DefinitionServiceGrpc.getRebuildDefinitionMethod(), this::rebuildDefinition)
+        .unary(DefinitionServiceGrpc.getPauseDefinitionMethod(), this::pauseDefinition)
+        .unary(DefinitionServiceGrpc.getResumeDefinitionMethod(), this::resumeDefinition)
         .build();
   }
 
@@ -239,6 +247,39 @@ public final class DefinitionService implements BindableService {
         .anyMatch(l -> l.matches(REBUILT + "\\d+: replaced"));
   }
 
+  private PauseDefinitionResponse pauseDefinition(PauseDefinitionRequest request) {
+    DefinitionName name = new DefinitionName(request.getKind(), request.getName());
+    StoredDefinition paused = setPause(name, true);
+    var response = PauseDefinitionResponse.newBuilder().setDefinition(toResponse(paused));
+    StoredDefinitions.holding(paused)
+        .ifPresent(
+            generation ->
+                response.addAllWarnings(
+                    pauseWarnings(DefinitionKinds.byName().get(name.kind()), name, generation)));
+    return response.build();
+  }
+
+  @SuppressWarnings("unchecked") // The kind has read the spec.
+  private static <T> List<String> pauseWarnings(
+      DefinitionKind<T> kind, DefinitionName name, Generation generation) {
+    return StoredDefinitions.spec(name, generation)
+        .map(spec -> kind.pauseWarnings((T) spec))
+        .orElse(List.of());
+  }
+
+  private ResumeDefinitionResponse resumeDefinition(ResumeDefinitionRequest request) {
+    StoredDefinition resumed =
+        setPause(new DefinitionName(request.getKind(), request.getName()), false);
+    return ResumeDefinitionResponse.newBuilder().setDefinition(toResponse(resumed)).build();
+  }
+
+  private StoredDefinition setPause(DefinitionName name, boolean paused) {
+    // Its error suggests a similar name.
+    find(name);
+    stored.setPause(name, paused, access().author());
+    return find(name);
+  }
+
   private DefinitionAccess access() {
     return new DefinitionAccess(Caller.current(), clusterName.get());
   }
@@ -286,12 +327,19 @@ public final class DefinitionService implements BindableService {
   }
 
   private Definition toResponse(StoredDefinition definition) {
-    return access()
-        .shown(
-            Definition.newBuilder()
-                .setKind(definition.getKind())
-                .setName(definition.getName())
-                .addAllGenerations(definition.getGenerationsList())
-                .build());
+    Definition.Builder response =
+        Definition.newBuilder().setKind(definition.getKind()).setName(definition.getName());
+    for (Generation generation : definition.getGenerationsList()) {
+      // During an upgrade, the leader may run an earlier release.
+      Generation.Builder typed =
+          response.addGenerationsBuilder().mergeFrom(generation).clearStatus();
+      generation
+          .getStatusList()
+          .forEach(status -> typed.addStatus(ReleasedParts.typed(definition.getKind(), status)));
+    }
+    if (definition.hasPause()) {
+      response.setPause(definition.getPause());
+    }
+    return access().shown(response.build());
   }
 }

@@ -16,6 +16,7 @@ import io.byssus.proto.internal.v1.ListStoredDefinitionsResponse;
 import io.byssus.proto.internal.v1.RemoveDefinitionRequest;
 import io.byssus.proto.internal.v1.RemoveDefinitionResponse;
 import io.byssus.proto.internal.v1.RevertDefinitionRequest;
+import io.byssus.proto.internal.v1.SetDefinitionPauseRequest;
 import io.byssus.proto.internal.v1.StoreDefinitionsRequest;
 import io.byssus.proto.internal.v1.StoredDefinition;
 import io.byssus.runtime.config.ConfigException;
@@ -93,6 +94,17 @@ final class StoredDefinitions {
     return leader
         .call(DefinitionStoreServiceGrpc.getRevertDefinitionMethod(), request)
         .getDefinition();
+  }
+
+  void setPause(DefinitionName name, boolean paused, String author) {
+    leader.call(
+        DefinitionStoreServiceGrpc.getSetDefinitionPauseMethod(),
+        SetDefinitionPauseRequest.newBuilder()
+            .setKind(name.kind())
+            .setName(name.name())
+            .setPaused(paused)
+            .setAuthor(author)
+            .build());
   }
 
   /**

@@ -21,6 +21,8 @@ import io.byssus.cli.definitions.DeleteCommand;
 import io.byssus.cli.definitions.DescribeCommand;
 import io.byssus.cli.definitions.DiffCommand;
 import io.byssus.cli.definitions.GetCommand;
+import io.byssus.cli.definitions.PauseCommand;
+import io.byssus.cli.definitions.ResumeCommand;
 import io.byssus.cli.definitions.RollbackCommand;
 import io.byssus.cli.definitions.SchemaCommand;
 import io.byssus.cli.kv.KvCommand;
@@ -133,6 +135,8 @@ public final class ByssusCommand {
     commands.put("describe", DescribeCommand.class);
     commands.put("diff", DiffCommand.class);
     commands.put("delete", DeleteCommand.class);
+    commands.put("pause", PauseCommand.class);
+    commands.put("resume", ResumeCommand.class);
     commands.put("rollback", RollbackCommand.class);
     commands.put("dead-letters", ChangesDeadLettersCommand.class);
     commands.put("schema", SchemaCommand.class);

@@ -26,7 +26,7 @@ final class CommandGroups {
   private static final List<List<String>> GROUPS =
       List.of(
           List.of("Data", "import", "export", "changes", "dead-letters", "mq"),
-          List.of("Definitions", "diff", "rollback", "delete", "schema"),
+          List.of("Definitions", "diff", "pause", "resume", "rollback", "delete", "schema"),
           List.of("Access", "login", "whoami", "token", "access", "certs", "context"),
           List.of("Operations", "admin", "backup", "operations"),
           List.of("Processes", "control-plane", "server", "dispatcher", "replayer"));

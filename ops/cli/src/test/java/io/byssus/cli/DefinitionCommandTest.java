@@ -334,7 +334,7 @@ class DefinitionCommandTest {
         List.of(
             "         3  BUILDING  2023-11-14T22:13:20Z",
             "         3  capture  replayer-1  stopped        0    0",
-            "  capture on replayer-1: access denied",
+            "  capture on replayer-1: access denied [TASK_FAILED]",
             "  beware",
             "+  partitions: 8")) {
       assertTrue(command.text().lines().anyMatch(line::equals), command::text);

@@ -93,7 +93,7 @@ final class SinksTest {
               () -> Ownership.of("id", "test"),
               new KafkaClients(kafka),
               client,
-              connector -> new ReplayerContext.ConnectorStatus(false, "", ""),
+              connector -> new ReplayerContext.ConnectorStatus(false, "", "", false),
               secret -> secret,
               new SimpleMeterRegistry(),
               EXTENSION.cluster().directory(),

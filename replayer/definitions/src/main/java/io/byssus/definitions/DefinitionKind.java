@@ -109,6 +109,17 @@ public interface DefinitionKind<T> {
     return List.of();
   }
 
+  /** What other systems must retain while a definition is paused: a sentence each. */
+  default List<String> pauseWarnings(T spec) {
+    return reads(spec).stream()
+        .filter(endpoint -> endpoint.getType().equals(Needs.TOPIC))
+        .map(
+            topic ->
+                "Kafka must retain the records of topic %s until it resumes; check the topic's retention.ms and retention.bytes"
+                    .formatted(topic.getName()))
+        .toList();
+  }
+
   /** The limits that the {@code alerts} block of this kind accepts. */
   default List<Alert> alerts() {
     return List.of();

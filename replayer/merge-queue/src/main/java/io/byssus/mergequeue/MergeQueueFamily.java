@@ -40,6 +40,11 @@ public final class MergeQueueFamily implements Family {
   }
 
   @Override
+  public boolean runsWhilePaused() {
+    return true;
+  }
+
+  @Override
   public GenerationRun start(RunnableGeneration generation, ReplayerContext context) {
     context
         .ownership()

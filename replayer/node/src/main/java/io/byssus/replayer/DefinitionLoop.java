@@ -190,7 +190,8 @@ final class DefinitionLoop implements AutoCloseable {
   }
 
   private static ReplayerContext.ConnectorStatus status(ConnectorState state) {
-    return new ReplayerContext.ConnectorStatus(state.running(), state.nodeId(), state.error());
+    return new ReplayerContext.ConnectorStatus(
+        state.running(), state.nodeId(), state.error(), state.ofWorker());
   }
 
   @Override

@@ -116,6 +116,7 @@ final class DefinitionReader {
             connection.getRevision(),
             connection.getAddressRevision(),
             Optional.of(connection.getPreviousYaml()).filter(yaml -> !yaml.isEmpty()).map(specs)),
-        generation.hasTypes());
+        generation.hasTypes(),
+        definition.hasPause());
   }
 }

@@ -125,6 +125,7 @@ final class GenerationHost implements AutoCloseable {
     Set<String> removing = new HashSet<>();
     Set<String> frozen = new HashSet<>();
     Set<String> notFrozen = new HashSet<>();
+    Set<String> paused = new HashSet<>();
     int newest = 0;
     for (ReadGeneration generation : known) {
       (generation.removing() ? removing : live).add(generation.connectorOwner());
@@ -133,8 +134,10 @@ final class GenerationHost implements AutoCloseable {
         live.add(generation.generation().definition().name());
       }
       (generation.frozen() ? frozen : notFrozen).add(generation.connectorOwner());
-      if (!generation.removing() && !generation.frozen()) {
+      if (generation.runs()) {
         owners.merge(generation.connectorOwner(), generation, GenerationHost::owner);
+      } else if (!generation.removing() && !generation.frozen()) {
+        paused.add(generation.connectorOwner());
       }
       newest =
           Integer.compareUnsigned(generation.number(), newest) > 0 ? generation.number() : newest;
@@ -147,7 +150,7 @@ final class GenerationHost implements AutoCloseable {
             Optional.ofNullable(hosted.get(generation.number()))
                 .flatMap(HostedGeneration::connectors)
                 .ifPresent(connectors -> running.put(owner, connectors)));
-    return new WantedConnectors(running, live, removing, frozen, newest);
+    return new WantedConnectors(running, live, removing, frozen, paused, newest);
   }
 
   /** Which of two generations has the connectors that they share. */

@@ -3,10 +3,13 @@ package io.byssus.replayer;
 import io.byssus.clustermap.Backoff;
 import io.byssus.clustermap.Lineage;
 import io.byssus.clustermap.health.DefinitionHealth;
+import io.byssus.clustermap.health.PartStates;
 import io.byssus.definitions.family.GenerationRun;
+import io.byssus.definitions.family.PartFailureException;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.TakeOverRequiredException;
-import io.byssus.proto.definitions.v1.PartStatus;
+import io.byssus.proto.definitions.v1.PartStatus.Reason;
+import io.byssus.proto.definitions.v1.PartStatus.Role;
 import io.byssus.proto.internal.v1.GenerationReport;
 import java.time.Duration;
 import java.util.Map;
@@ -36,13 +39,17 @@ final class HostedGeneration {
   private final Backoff pauses = new Backoff(FIRST_PAUSE, LONGEST_PAUSE);
   private final PartRates rates = new PartRates();
   private final HourlyIncrease deadLetters = new HourlyIncrease();
+  private final RepeatedFailures failures = new RepeatedFailures();
   private final int connectionRevision;
   private ReadGeneration read;
   private Optional<GenerationRun> run = Optional.empty();
   private Optional<GenerationRun> monitor = Optional.empty();
+  private boolean runsPaused;
+  private PausedReport lastReport = PausedReport.NEVER_RAN;
   private boolean monitored;
   private Lineage lineage;
   private String failure = "";
+  private Reason failureReason = Reason.GENERATION_FAILED;
   private String takeOverReason = "";
   private boolean busy;
   private boolean ended;
@@ -83,6 +90,11 @@ final class HostedGeneration {
    * Takes note of a newer state. Other connection settings end it, so that its host restarts it.
    */
   synchronized void follow(ReadGeneration newest) {
+    if (newest.generation().paused() != read.generation().paused()) {
+      // Neither the error nor the back-off of an earlier start applies.
+      failure = "";
+      notBefore = removedOnce ? notBefore : System.nanoTime();
+    }
     read = newest;
     if (!ended && newest.generation().connection().revision() != connectionRevision) {
       end();
@@ -135,11 +147,13 @@ final class HostedGeneration {
   private Optional<Step> due() {
     // A clone has the original's id, and possibly its Kafka, so even a reader would disturb it.
     boolean active = !ended && !lineage.fenced();
-    boolean runs = active && !read.removing() && !read.frozen();
+    boolean runs = active && read.runs();
     if (run.isPresent()) {
-      return runs ? Optional.empty() : Optional.of(this::close);
+      return runs && runsPaused == read.generation().paused()
+          ? Optional.empty()
+          : Optional.of(this::close);
     }
-    if (monitor.isPresent() && !active) {
+    if (monitor.isPresent() && (!active || runs)) {
       return Optional.of(this::closeMonitor);
     }
     if (!active || removed || read.family().isEmpty()) {
@@ -159,12 +173,17 @@ final class HostedGeneration {
   private void take(Step step) {
     String problem = "";
     String reason = "";
+    Reason code = Reason.GENERATION_FAILED;
     try {
       step.take();
     } catch (TakeOverRequiredException e) {
       reason = e.getMessage();
     } catch (Exception | LinkageError e) {
       problem = e.toString();
+      if (e instanceof PartFailureException known) {
+        problem = known.getMessage();
+        code = known.reason();
+      }
       log.warn(
           "Failed to start, stop or remove a definition's generation: generation={}", name(), e);
     }
@@ -172,6 +191,7 @@ final class HostedGeneration {
       busy = false;
       notifyAll();
       failure = problem;
+      failureReason = code;
       takeOverReason = reason;
       if (!reason.isEmpty()) {
         notBefore = System.nanoTime() + LONGEST_PAUSE.toNanos();
@@ -188,6 +208,8 @@ final class HostedGeneration {
         now.family().orElseThrow().start(now.generation(), surroundings.context().apply(now));
     synchronized (this) {
       run = Optional.of(started);
+      runsPaused = now.generation().paused();
+      monitored = false;
     }
   }
 
@@ -197,10 +219,14 @@ final class HostedGeneration {
     synchronized (this) {
       closed = run;
     }
-    try {
-      closed.orElseThrow().close();
+    PausedReport last = PausedReport.NEVER_RAN;
+    try (GenerationRun ending = closed.orElseThrow()) {
+      if (read().generation().paused()) {
+        last = new PausedReport(ending.report().getPartsList(), System.nanoTime());
+      }
     } finally {
       synchronized (this) {
+        lastReport = last;
         run = Optional.empty();
       }
     }
@@ -250,7 +276,7 @@ final class HostedGeneration {
   Optional<Map<String, Map<String, String>>> connectors() {
     Optional<GenerationRun> running;
     synchronized (this) {
-      running = read.removing() || read.frozen() ? Optional.empty() : run;
+      running = read.runs() ? run : Optional.empty();
     }
     try {
       return running.map(GenerationRun::connectors);
@@ -276,13 +302,24 @@ final class HostedGeneration {
     Optional<GenerationRun> running;
     GenerationReport.Builder report = GenerationReport.newBuilder();
     String problem;
+    Reason reason;
     synchronized (this) {
       running = run.or(() -> monitor);
       problem = read.problem().isEmpty() ? failure : read.problem();
+      reason = read.problem().isEmpty() ? failureReason : Reason.GENERATION_FAILED;
+      if (read.generation().paused() && run.isEmpty() && !read.removing()) {
+        report.addAllParts(lastReport.parts(System.nanoTime()));
+      }
       if (lineage.fenced()) {
         problem = FENCED;
+        reason = Reason.FENCED;
       } else if (!takeOverReason.isEmpty()) {
-        report.addPartsBuilder().setPart(DefinitionHealth.TAKE_OVER_PART).setError(takeOverReason);
+        report.addParts(
+            PartStates.failing(
+                DefinitionHealth.TAKE_OVER_PART,
+                Role.AUXILIARY,
+                Reason.TAKE_OVER_REQUIRED,
+                takeOverReason));
       }
       report.setRemoved(removed).putAllAlertLimits(read.alertLimits());
     }
@@ -302,7 +339,10 @@ final class HostedGeneration {
       problem = "failed to determine the definition's status: " + e;
     }
     if (!problem.isEmpty()) {
-      report.addParts(PartStatus.newBuilder().setPart("definition").setError(problem));
+      report.addParts(PartStates.failing("definition", Role.AUXILIARY, reason, problem));
+    }
+    if (!read().generation().paused()) {
+      failures.addTo(report, System.nanoTime());
     }
     rates.addTo(report, System.nanoTime());
     return ReportLimits.keep(report.setGeneration(read().number()));

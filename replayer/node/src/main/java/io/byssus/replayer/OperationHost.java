@@ -97,6 +97,11 @@ final class OperationHost implements AutoCloseable {
     if (generation.frozen()) {
       throw generation.generation().definition().frozenError();
     }
+    if (generation.generation().paused()) {
+      throw new IllegalStateException(
+          "%1$s is paused; run 'byssus resume %1$s' first"
+              .formatted(generation.generation().definition()));
+    }
     OperationTask task =
         new OperationTask(
             operation.getKind(),

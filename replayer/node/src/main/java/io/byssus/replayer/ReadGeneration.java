@@ -41,6 +41,13 @@ record ReadGeneration(
     return generation.frozen();
   }
 
+  /** Whether a replayer is to run it. */
+  boolean runs() {
+    return !removing()
+        && !frozen()
+        && (!generation.paused() || family.filter(Family::runsWhilePaused).isPresent());
+  }
+
   /** Whether what it has left is to be removed. */
   boolean removing() {
     return generation.state() == GenerationState.REMOVING;

@@ -1,7 +1,9 @@
 package io.byssus.replayer;
 
+import io.byssus.clustermap.health.PartStates;
 import io.byssus.clustermap.health.SkippedChanges;
 import io.byssus.proto.definitions.v1.PartStatus;
+import io.byssus.proto.definitions.v1.PartStatus.Role;
 import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.runtime.secrets.Secrets;
 import java.util.ArrayList;
@@ -23,7 +25,9 @@ final class ReportLimits {
 
   /** The few parts that are not named after a table, then errors, warnings and the highest lag. */
   private static final Comparator<PartStatus> BY_IMPORTANCE =
-      Comparator.comparing((PartStatus part) -> part.getPart().contains("."))
+      Comparator.comparing(
+              (PartStatus part) ->
+                  part.getRole() == Role.TABLE || part.getRole() == Role.CAPTURED_TABLE)
           .thenComparing(part -> part.getError().isEmpty())
           .thenComparing(part -> part.getWarningsCount() == 0)
           .thenComparingLong(part -> -part.getLagRecords());
@@ -41,14 +45,16 @@ final class ReportLimits {
   }
 
   private static PartStatus keep(PartStatus part) {
-    return part.toBuilder()
-        .setPart(cut(part.getPart()))
-        .setError(cut(part.getError()))
-        .setProgress(cut(part.getProgress()))
-        .clearWarnings()
-        .addAllWarnings(
-            limitWarnings(part.getWarningsList()).stream().map(ReportLimits::cut).toList())
-        .build();
+    PartStatus.Builder kept =
+        part.toBuilder()
+            .setPart(cut(part.getPart()))
+            .setError(cut(part.getError()))
+            .setProgress(cut(part.getProgress()))
+            .clearWarnings()
+            .addAllWarnings(
+                limitWarnings(part.getWarningsList()).stream().map(ReportLimits::cut).toList());
+    PartStates.complete(kept);
+    return kept.build();
   }
 
   /** Keeps the warnings about skipped changes and the first {@link #MAX_WARNINGS} others. */
@@ -72,8 +78,8 @@ final class ReportLimits {
     List<PartStatus> kept = new ArrayList<>(all);
     kept.removeAll(new HashSet<>(rest));
     kept.add(
-        PartStatus.newBuilder()
-            .setPart(rest.size() + " more parts")
+        PartStates.running(rest.size() + " more parts", Role.SHARE)
+            .setReason(rest.get(0).getReason())
             .setRunning(rest.stream().allMatch(PartStatus::getRunning))
             .setError(rest.get(0).getError())
             .addAllWarnings(

@@ -9,6 +9,7 @@ import io.byssus.clustermap.Lineage;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.proto.definitions.v1.GenerationState;
+import io.byssus.proto.definitions.v1.PartStatus.State;
 import io.byssus.proto.internal.v1.GenerationReport;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
@@ -93,6 +94,7 @@ class GenerationHostTest {
                 false,
                 0,
                 new RunnableGeneration.Connection(1, 0, Optional.of("")),
+                false,
                 false),
             Optional.of(family),
             "");
@@ -105,6 +107,31 @@ class GenerationHostTest {
         () -> host.reports().stream().anyMatch(r -> r.getConnectionRevision() == 1), revised);
     assertEquals(Set.of(1), family.running);
     assertEquals(Map.of(), family.removals);
+  }
+
+  private ReadGeneration paused(GenerationState state) {
+    var name = new DefinitionName("Connector", "jdbc");
+    var connection = new RunnableGeneration.Connection(0, 0, Optional.empty());
+    return new ReadGeneration(
+        new RunnableGeneration(1, name, "", Map.of(), state, false, 0, connection, false, true),
+        Optional.of(family),
+        "");
+  }
+
+  @Test
+  void aPausedGenerationStopsAndCanBeResumedOrRemoved() {
+    ReadGeneration running = generation(1, GenerationState.SERVING);
+    for (int round = 0; round < 2; round++) {
+      followUntil(() -> family.running.contains(1) && report(1).getReady(), running);
+      assertEquals(Set.of(), host.connectors().paused());
+      followUntil(
+          () -> report(1).getParts(0).getState() == State.PAUSED, paused(GenerationState.SERVING));
+      assertEquals(Set.of(), family.running);
+      assertEquals("all", report(1).getParts(0).getPart());
+      assertEquals(Set.of("1"), host.connectors().paused());
+      assertEquals(Map.of(), family.removals);
+    }
+    followUntil(() -> report(1).getRemoved(), paused(GenerationState.REMOVING));
   }
 
   private ReadGeneration frozen(int number, GenerationState state) {

@@ -60,6 +60,7 @@ class ReportLimitsTest {
       report
           .addPartsBuilder()
           .setPart("shop.t" + i)
+          .setRole(PartStatus.Role.TABLE)
           .setRecords(7)
           .setRecordsPerSecond(2)
           .setLagRecords(i == 299 ? 5_000 : 1);

@@ -1,6 +1,9 @@
 package io.byssus.sinks;
 
+import io.byssus.clustermap.health.PartStates;
 import io.byssus.proto.definitions.v1.PartStatus;
+import io.byssus.proto.definitions.v1.PartStatus.Reason;
+import io.byssus.proto.definitions.v1.PartStatus.Role;
 import io.byssus.sinks.tracking.MissedDeletions;
 import io.byssus.tables.TableName;
 import java.util.List;
@@ -31,7 +34,8 @@ record SinkReport(
 
   /** This report after the consumer has failed. Complete tables stay complete. */
   SinkReport failed(Throwable failure) {
-    PartStatus sink = PartStatus.newBuilder().setPart("sink").setError(failure.toString()).build();
+    PartStatus sink =
+        PartStates.failing("sink", Role.AUXILIARY, Reason.TASK_FAILED, failure.toString()).build();
     return new SinkReport(List.of(sink), complete, ready, Set.of());
   }
 
@@ -56,12 +60,12 @@ record SinkReport(
           PartStatus.Builder part =
               parts.computeIfAbsent(
                   partition.table().table().toString(),
-                  table -> PartStatus.newBuilder().setPart(table).setRunning(true));
+                  table -> PartStates.running(table, Role.TABLE));
           part.setRecords(part.getRecords() + partition.records());
           long lag = consumer.currentLag(source).orElse(0) + partition.stuckRecords();
           part.setLagRecords(part.getLagRecords() + lag);
           if (!partition.error().isEmpty()) {
-            part.setRunning(false).setError(partition.error());
+            part.setRunning(false).setReason(Reason.TARGET_FAILING).setError(partition.error());
           }
           if (unrepaired.test(source) && part.getWarningsCount() == 0) {
             part.addWarnings(MissedDeletions.WARNING);

@@ -6,12 +6,15 @@ import static java.util.stream.Collectors.toList;
 import com.google.common.base.Ticker;
 import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.clustermap.Threads;
+import io.byssus.clustermap.health.PartStates;
 import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.model.NamespaceNames;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.definitions.v1.PartStatus;
+import io.byssus.proto.definitions.v1.PartStatus.Reason;
+import io.byssus.proto.definitions.v1.PartStatus.Role;
 import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.replayer.OffsetBackup;
 import io.byssus.replayer.streams.StreamsRemoval;
@@ -217,15 +220,14 @@ public final class SinkRun implements GenerationRun {
         GenerationReport.newBuilder().addAllParts(sink.parts()).setReady(ready);
     List<String> missed = backup.warnings();
     if (!missed.isEmpty()) {
-      all.addParts(
-          PartStatus.newBuilder().setPart("offsets").setRunning(true).addAllWarnings(missed));
+      all.addParts(PartStates.running("offsets", Role.NOTICE).addAllWarnings(missed));
     }
     if (!unserved.isEmpty()) {
       all.addParts(
           unserved(spec.target() instanceof SinkSpec.Redis ? "redis" : "aliases", unserved));
     }
     if (!progress.isEmpty()) {
-      all.addPartsBuilder().setPart("rewrite").setRunning(true).setProgress(progress);
+      all.addParts(PartStates.running("rewrite", Role.AUXILIARY).setProgress(progress));
     }
     copy.ifPresent(run -> all.addParts(run.status("expiry")));
     repairs
@@ -234,9 +236,7 @@ public final class SinkRun implements GenerationRun {
         .ifPresent(problem -> all.addParts(unserved("repair", problem)));
     if (sink.deadLetters() > 0) {
       all.addParts(
-          PartStatus.newBuilder()
-              .setPart("dead letters")
-              .setRunning(true)
+          PartStates.running("dead letters", Role.NOTICE)
               .setRecords(sink.deadLetters())
               .addWarnings(
                   "some changes could not be written since the sink started; 'byssus changes"
@@ -264,7 +264,7 @@ public final class SinkRun implements GenerationRun {
 
   /** Once the sink is ready, the source has created the topics of all its tables. */
   private PartStatus unmatched(String entry, boolean ready) {
-    PartStatus.Builder part = PartStatus.newBuilder().setPart(entry).setRunning(true);
+    PartStatus.Builder part = PartStates.running(entry, Role.AUXILIARY);
     String text = spec.from() + " has captured no table that matches " + entry;
     return ready
         ? part.addWarnings(
@@ -287,12 +287,15 @@ public final class SinkRun implements GenerationRun {
                     .formatted(tables, name))
             : NamespaceNames.problem(name).map(why -> "the namespace name for this table " + why);
     problem.ifPresentOrElse(
-        why -> all.addParts(unserved(tables.get(0) + " name", why)),
+        why ->
+            all.addParts(
+                PartStates.failing(
+                    tables.get(0) + " name", Role.AUXILIARY, Reason.NAME_CONFLICT, why)),
         () -> all.putNamespaces(name, names.namespace(tables.get(0))));
   }
 
   private static PartStatus unserved(String part, String why) {
-    return PartStatus.newBuilder().setPart(part).setError(why).build();
+    return PartStates.failing(part, Role.AUXILIARY, Reason.TARGET_FAILING, why).build();
   }
 
   @Override

@@ -341,7 +341,7 @@ final class SinkOutagesTest {
             () -> Ownership.of("id", "test"),
             kafka,
             null,
-            connector -> new ReplayerContext.ConnectorStatus(false, "", ""),
+            connector -> new ReplayerContext.ConnectorStatus(false, "", "", false),
             file -> file,
             new SimpleMeterRegistry(),
             folder,

@@ -83,6 +83,11 @@ public record ChangeSourceSpec(
     }
 
     @Override
+    public List<String> pauseWarnings(ChangeSourceSpec spec) {
+      return List.of(spec.origin().retention());
+    }
+
+    @Override
     public ChangeSourceSpec read(Section spec) {
       spec.about("a database whose changes are captured into topics, one for each table");
       Origin origin = origin(spec);

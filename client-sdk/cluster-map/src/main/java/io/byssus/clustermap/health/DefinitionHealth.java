@@ -10,6 +10,7 @@ import io.byssus.proto.definitions.v1.GenerationProblem;
 import io.byssus.proto.definitions.v1.GenerationProblemKind;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.definitions.v1.PartStatus;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -46,9 +47,9 @@ public final class DefinitionHealth {
   public static Optional<String> stopReason(Definition definition) {
     return definition.getGenerationsList().stream()
         .flatMap(generation -> generation.getStatusList().stream())
-        .filter(status -> status.getNodeId().isEmpty())
-        .flatMap(status -> status.getPartsList().stream())
-        .filter(part -> part.getPart().equals(STOPPED_PART))
+        .flatMap(
+            status -> ReleasedParts.typed(definition.getKind(), status).getPartsList().stream())
+        .filter(part -> part.getReason() == PartStatus.Reason.NOT_RUNNING)
         .map(PartStatus::getError)
         .findFirst();
   }
@@ -100,6 +101,12 @@ public final class DefinitionHealth {
 
   private static List<Problem> problems(Definition definition, Set<String> slots) {
     List<Problem> problems = new ArrayList<>();
+    if (definition.hasPause()) {
+      String text =
+          "has been paused since "
+              + Instant.ofEpochSecond(definition.getPause().getSinceMs() / 1_000);
+      problems.add(new Problem(definition, Severity.NOTE, text));
+    }
     stopReason(definition)
         .ifPresent(
             why -> problems.add(new Problem(definition, Severity.RISK, "is stopped; " + why)));

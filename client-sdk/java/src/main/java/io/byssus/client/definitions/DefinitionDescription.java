@@ -1,5 +1,6 @@
 package io.byssus.client.definitions;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -13,6 +14,7 @@ import java.util.Optional;
  * @param writes what the newest generation writes besides its namespaces; empty in listings
  * @param table the name of its results as a table, {@code KIND/NAME}; empty if it has no table, and
  *     in listings
+ * @param pause present while it is paused
  */
 public record DefinitionDescription(
     String kind,
@@ -20,12 +22,32 @@ public record DefinitionDescription(
     List<GenerationDescription> generations,
     List<Endpoint> reads,
     List<Endpoint> writes,
-    Optional<String> table) {
+    Optional<String> table,
+    Optional<Pause> pause) {
   /** Copies the lists. */
   public DefinitionDescription {
     generations = List.copyOf(generations);
     reads = List.copyOf(reads);
     writes = List.copyOf(writes);
+  }
+
+  /**
+   * The pause of a definition.
+   *
+   * @param since when it began, by the clock of the control plane's leader
+   * @param author the principal that paused it; empty if that happened without credentials
+   */
+  public record Pause(Instant since, Optional<String> author) {}
+
+  /** A definition that is not paused. */
+  public DefinitionDescription(
+      String kind,
+      String name,
+      List<GenerationDescription> generations,
+      List<Endpoint> reads,
+      List<Endpoint> writes,
+      Optional<String> table) {
+    this(kind, name, generations, reads, writes, table, Optional.empty());
   }
 
   /** A definition without a table. */

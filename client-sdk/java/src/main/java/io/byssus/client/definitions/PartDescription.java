@@ -17,6 +17,10 @@ import java.util.OptionalDouble;
  * @param refused whether {@code error} lasts until somebody changes the definition or what it reads
  * @param recordsPerSecond the increase of {@code records} per second, over about 10 seconds; empty
  *     if the node does not report it
+ * @param role what it contributes to the generation, such as {@code TABLE}. The manual's reference
+ *     of status lists the roles, states and reasons; later releases may add some
+ * @param state such as {@code RUNNING} or {@code FAILING}
+ * @param reason the code for the cause of its state or error; empty if there is nothing to explain
  */
 public record PartDescription(
     String nodeId,
@@ -28,7 +32,38 @@ public record PartDescription(
     String progress,
     List<String> warnings,
     boolean refused,
-    OptionalDouble recordsPerSecond) {
+    OptionalDouble recordsPerSecond,
+    String role,
+    String state,
+    String reason) {
+  /** A part without a role, a state and a reason. */
+  public PartDescription(
+      String nodeId,
+      String part,
+      boolean running,
+      String error,
+      long records,
+      long lagRecords,
+      String progress,
+      List<String> warnings,
+      boolean refused,
+      OptionalDouble recordsPerSecond) {
+    this(
+        nodeId,
+        part,
+        running,
+        error,
+        records,
+        lagRecords,
+        progress,
+        warnings,
+        refused,
+        recordsPerSecond,
+        "",
+        "",
+        "");
+  }
+
   /** A part without a rate. */
   public PartDescription(
       String nodeId,

@@ -46,10 +46,16 @@ final class AlertMonitor implements AutoCloseable {
     Map<Integer, String> found = new HashMap<>();
     for (StoredDefinition definition : definitions) {
       for (Generation generation : definition.getGenerationsList()) {
-        if (generation.getState() != GenerationState.SERVING || generation.getFrozen()) {
+        if (generation.getState() != GenerationState.SERVING
+            || generation.getFrozen()
+            || definition.hasPause()) {
           continue;
         }
         List<GenerationReport> all = reports.all(generation.getNumber());
+        List<PartStatus> parts =
+            reports.status(definition.getKind(), generation.getNumber()).stream()
+                .flatMap(status -> status.getPartsList().stream())
+                .toList();
         for (Alert alert : Alert.values()) {
           var id = new Id(definition.getKind(), definition.getName(), alert);
           Optional<Long> limit =
@@ -62,7 +68,7 @@ final class AlertMonitor implements AutoCloseable {
             removed.remove(id);
             Check check = checks.computeIfAbsent(id, absent -> new Check(id, nowNanos, registry));
             check
-                .update(limit.orElse(check.limit), all, nowNanos)
+                .update(limit.orElse(check.limit), all, parts, nowNanos)
                 .ifPresent(
                     text -> found.merge(generation.getNumber(), text, (a, b) -> a + "; " + b));
           }
@@ -121,9 +127,10 @@ final class AlertMonitor implements AutoCloseable {
     }
 
     /** Returns the description of a breach. */
-    Optional<String> update(long newLimit, List<GenerationReport> reports, long nowNanos) {
+    Optional<String> update(
+        long newLimit, List<GenerationReport> reports, List<PartStatus> parts, long nowNanos) {
       limit = newLimit;
-      value = measure(reports, nowNanos);
+      value = measure(reports, parts, nowNanos);
       if (value <= limit) {
         lastWithinNanos = nowNanos;
         return Optional.empty();
@@ -151,9 +158,7 @@ final class AlertMonitor implements AutoCloseable {
       return parts.stream().mapToLong(PartStatus::getLagMs).reduce(stoppedMs, Math::max);
     }
 
-    private long measure(List<GenerationReport> reports, long nowNanos) {
-      List<PartStatus> parts =
-          reports.stream().flatMap(each -> each.getPartsList().stream()).toList();
+    private long measure(List<GenerationReport> reports, List<PartStatus> parts, long nowNanos) {
       if (parts.stream().anyMatch(part -> part.getRecordsPerSecond() > 0)) {
         lastInputNanos = nowNanos;
       }

@@ -1,14 +1,11 @@
 package io.byssus.controlplane.replayers;
 
-import io.byssus.clustermap.health.DefinitionHealth;
 import io.byssus.controlplane.leader.LeaderTerm;
 import io.byssus.controlplane.leader.Leadership;
-import io.byssus.controlplane.state.ConnectionRules;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.ControlPlaneStateMachine;
 import io.byssus.controlplane.state.DefinitionKey;
 import io.byssus.controlplane.state.Definitions;
-import io.byssus.controlplane.state.GenerationPlanner;
 import io.byssus.controlplane.state.GenerationReports;
 import io.byssus.model.ByssusException;
 import io.byssus.model.Formats;
@@ -16,11 +13,6 @@ import io.byssus.proto.definitions.v1.AppliedDefinition;
 import io.byssus.proto.definitions.v1.Definition;
 import io.byssus.proto.definitions.v1.DefinitionChange;
 import io.byssus.proto.definitions.v1.Generation;
-import io.byssus.proto.definitions.v1.GenerationProblem;
-import io.byssus.proto.definitions.v1.GenerationProblemKind;
-import io.byssus.proto.definitions.v1.GenerationState;
-import io.byssus.proto.definitions.v1.GenerationStatus;
-import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.proto.internal.v1.DefinitionStoreServiceGrpc;
 import io.byssus.proto.internal.v1.DefinitionText;
@@ -32,6 +24,8 @@ import io.byssus.proto.internal.v1.RemoveDefinitionResponse;
 import io.byssus.proto.internal.v1.RevertDefinitionCommand;
 import io.byssus.proto.internal.v1.RevertDefinitionRequest;
 import io.byssus.proto.internal.v1.RevertDefinitionResponse;
+import io.byssus.proto.internal.v1.SetDefinitionPauseRequest;
+import io.byssus.proto.internal.v1.SetDefinitionPauseResponse;
 import io.byssus.proto.internal.v1.StoreDefinitionsCommand;
 import io.byssus.proto.internal.v1.StoreDefinitionsRequest;
 import io.byssus.proto.internal.v1.StoreDefinitionsResponse;
@@ -46,9 +40,6 @@ import java.util.Optional;
 /** Keeps definitions for dispatchers and replayers. All of it is the leader's. */
 public final class DefinitionStoreService implements BindableService {
   private static final int USUAL_PAGE = 1_000;
-
-  /** What a replayer says of a generation is cut short, so that a definition fits an answer. */
-  private static final int MOST_STATUS_BYTES = 64 * 1024;
 
   private final Leadership leadership;
   private final Duration keep;
@@ -65,6 +56,7 @@ public final class DefinitionStoreService implements BindableService {
         .unary(DefinitionStoreServiceGrpc.getStoreDefinitionsMethod(), this::storeDefinitions)
         .unary(DefinitionStoreServiceGrpc.getRemoveDefinitionMethod(), this::removeDefinition)
         .unary(DefinitionStoreServiceGrpc.getRevertDefinitionMethod(), this::revertDefinition)
+        .unary(DefinitionStoreServiceGrpc.getSetDefinitionPauseMethod(), this::setDefinitionPause)
         .unary(
             DefinitionStoreServiceGrpc.getListStoredDefinitionsMethod(),
             this::listStoredDefinitions)
@@ -119,34 +111,15 @@ public final class DefinitionStoreService implements BindableService {
     return changed ? DefinitionChange.CHANGED : DefinitionChange.UNCHANGED;
   }
 
-  /** Marks the generations whose new connection settings are not in use yet. */
-  private static StoredDefinition withReconnections(StoredDefinition definition) {
-    StoredDefinition.Builder marked = definition.toBuilder();
-    for (Generation.Builder generation : marked.getGenerationsBuilderList()) {
-      if (ConnectionRules.isPending(generation.build())) {
-        generation
-            .addStatusBuilder()
-            .addPartsBuilder()
-            .setPart(DefinitionHealth.RECONNECTING_PART)
-            .setRunning(true)
-            .setProgress("connecting with the new settings");
-      }
-    }
-    return marked.build();
-  }
-
   private static Definition described(ControlPlaneState state, DefinitionKey key) {
-    return Definition.newBuilder()
-        .setKind(key.kind())
-        .setName(key.name())
-        .addAllGenerations(
-            state
-                .definitions()
-                .get(key)
-                .map(DefinitionStoreService::withReconnections)
-                .map(StoredDefinition::getGenerationsList)
-                .orElse(List.of()))
-        .build();
+    Definition.Builder described = Definition.newBuilder().setKind(key.kind()).setName(key.name());
+    Optional<StoredDefinition> stored =
+        state.definitions().get(key).map(LeaderStatus::withSettings);
+    stored.ifPresent(present -> described.addAllGenerations(present.getGenerationsList()));
+    stored
+        .filter(StoredDefinition::hasPause)
+        .ifPresent(paused -> described.setPause(paused.getPause()));
+    return described.build();
   }
 
   private RemoveDefinitionResponse removeDefinition(RemoveDefinitionRequest request) {
@@ -178,6 +151,11 @@ public final class DefinitionStoreService implements BindableService {
         .build();
   }
 
+  private SetDefinitionPauseResponse setDefinitionPause(SetDefinitionPauseRequest request) {
+    leadership.submit(ControlCommand.newBuilder().setSetDefinitionPause(request));
+    return SetDefinitionPauseResponse.getDefaultInstance();
+  }
+
   private ListStoredDefinitionsResponse listStoredDefinitions(
       ListStoredDefinitionsRequest request) {
     LeaderTerm term = leadership.term();
@@ -189,8 +167,8 @@ public final class DefinitionStoreService implements BindableService {
             state.definitions().after(last(request.getPageToken())).stream()
                 .filter(d -> request.getKind().isEmpty() || d.getKind().equals(request.getKind()))
                 .filter(d -> request.getName().isEmpty() || d.getName().equals(request.getName()))
-                .map(d -> withReconnections(withProblems(d, work)))
-                .map(d -> request.getWithStatus() ? withStatus(state, d, reports) : d)
+                .map(d -> LeaderStatus.withSettings(LeaderStatus.withProblems(d, work)))
+                .map(d -> request.getWithStatus() ? LeaderStatus.withReports(state, d, reports) : d)
                 .iterator(),
             request.getPageSize() == 0 ? USUAL_PAGE : request.getPageSize(),
             definition -> definition.getKind() + "/" + definition.getName());
@@ -211,81 +189,5 @@ public final class DefinitionStoreService implements BindableService {
     return slash < 0
         ? new DefinitionKey("", "")
         : new DefinitionKey(token.substring(0, slash), token.substring(slash + 1));
-  }
-
-  /** Stops and problems are also part of listings without status, for the health check. */
-  private static StoredDefinition withProblems(StoredDefinition definition, ReplayerWork work) {
-    StoredDefinition.Builder marked = definition.toBuilder();
-    for (Generation.Builder generation : marked.getGenerationsBuilderList()) {
-      StopReason reason = work.stopped().get(generation.getNumber());
-      if (reason != null && generation.getState() == GenerationState.SERVING) {
-        generation
-            .addStatusBuilder()
-            .addPartsBuilder()
-            .setPart(DefinitionHealth.STOPPED_PART)
-            .setError("no replayer runs this definition: " + reason.detail());
-      } else {
-        generation.addAllProblems(work.problems(generation.getNumber()));
-        for (GenerationProblem problem : generation.getProblemsList()) {
-          if (problem.getKind() == GenerationProblemKind.ALERTING) {
-            generation
-                .addStatusBuilder()
-                .addPartsBuilder()
-                .setPart("alerts")
-                .setRunning(true)
-                .addWarnings(problem.getDetail());
-          }
-        }
-      }
-    }
-    return marked.build();
-  }
-
-  private static StoredDefinition withStatus(
-      ControlPlaneState state, StoredDefinition definition, GenerationReports reports) {
-    StoredDefinition.Builder whole = definition.toBuilder();
-    for (Generation.Builder generation : whole.getGenerationsBuilderList()) {
-      List<String> obstacles =
-          GenerationPlanner.obstacles(
-              state,
-              new DefinitionKey(definition.getKind(), definition.getName()),
-              generation.build(),
-              reports);
-      if (!obstacles.isEmpty()) {
-        generation.addStatus(
-            GenerationStatus.newBuilder()
-                .addParts(
-                    PartStatus.newBuilder()
-                        .setPart("names")
-                        .setError(String.join("; ", obstacles))));
-      }
-      GenerationPlanner.rebuildObstacle(state, generation.build(), reports)
-          .ifPresent(
-              why ->
-                  generation.addStatusBuilder().addPartsBuilder().setPart("rebuild").setError(why));
-      addStatus(generation, reports.status(generation.getNumber()));
-    }
-    return whole.build();
-  }
-
-  /** Adds the reports that fit, and of the others only their warnings about skipped changes. */
-  private static void addStatus(Generation.Builder generation, List<GenerationStatus> reports) {
-    int bytes = 0;
-    for (int i = 0; i < reports.size(); i++) {
-      bytes += reports.get(i).getSerializedSize();
-      if (bytes > MOST_STATUS_BYTES) {
-        generation
-            .addStatusBuilder()
-            .addPartsBuilder()
-            .setPart("omitted reports")
-            .setRunning(true)
-            .addAllWarnings(ProblemDetector.skippedChanges(reports.subList(i, reports.size())))
-            .addWarnings(
-                "the reports of %d replayers are not shown, because the status exceeds %d bytes"
-                    .formatted(reports.size() - i, MOST_STATUS_BYTES));
-        return;
-      }
-      generation.addStatus(reports.get(i));
-    }
   }
 }

@@ -1,8 +1,8 @@
 package io.byssus.controlplane.replayers;
 
 import io.byssus.proto.definitions.v1.PartStatus;
+import io.byssus.proto.definitions.v1.PartStatus.Role;
 import java.util.List;
-import java.util.Set;
 
 /**
  * How far a generation has processed its input, according to all replayers.
@@ -14,15 +14,9 @@ record InputProgress(List<PartStatus> shares, List<PartStatus> main) {
   static InputProgress of(List<PartStatus> parts) {
     return new InputProgress(
         parts.stream()
-            .filter(part -> isTable(part) || part.getPart().startsWith("webhook "))
+            .filter(part -> part.getRole() == Role.TABLE || part.getRole() == Role.SHARE)
             .toList(),
-        parts.stream()
-            .filter(part -> Set.of("documents", "events").contains(part.getPart()))
-            .toList());
-  }
-
-  static boolean isTable(PartStatus part) {
-    return part.getPart().contains(".") || part.getPart().endsWith(" more parts");
+        parts.stream().filter(part -> part.getRole() == Role.INPUT).toList());
   }
 
   long lagRecords() {

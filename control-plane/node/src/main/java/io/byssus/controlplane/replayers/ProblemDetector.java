@@ -1,7 +1,5 @@
 package io.byssus.controlplane.replayers;
 
-import io.byssus.clustermap.health.DefinitionHealth;
-import io.byssus.clustermap.health.SkippedChanges;
 import io.byssus.controlplane.state.GenerationReports;
 import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.proto.definitions.v1.GenerationProblem;
@@ -9,6 +7,8 @@ import io.byssus.proto.definitions.v1.GenerationProblemKind;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.definitions.v1.GenerationStatus;
 import io.byssus.proto.definitions.v1.PartStatus;
+import io.byssus.proto.definitions.v1.PartStatus.Reason;
+import io.byssus.proto.definitions.v1.PartStatus.State;
 import io.byssus.proto.internal.v1.StoredDefinition;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,12 +32,17 @@ final class ProblemDetector {
   private static final int MAX_LAG_RECORDS = 100;
   private static final int MAX_LAG_SECONDS = 10;
 
-  /** The parts that report why a generation is not removed. */
-  private static final Set<String> REMOVAL_PARTS =
-      Set.of("definition", DefinitionHealth.TAKE_OVER_PART);
+  /** The reasons why a generation is not removed. */
+  private static final Set<Reason> REMOVAL_REASONS =
+      Set.of(
+          Reason.GENERATION_FAILED,
+          Reason.SLOT_NOT_DROPPED,
+          Reason.TAKE_OVER_REQUIRED,
+          Reason.FENCED);
 
-  private static final Set<String> SELF_EXPLAINING_PARTS =
-      Set.of(DefinitionHealth.ABANDONED_PART, DefinitionHealth.TAKE_OVER_PART);
+  /** Their errors need no name of a part. */
+  private static final Set<Reason> SELF_EXPLAINING_REASONS =
+      Set.of(Reason.SLOT_ABANDONED, Reason.TAKE_OVER_REQUIRED);
 
   /** These are never transient. */
   private static final Set<GenerationProblemKind> IMMEDIATE_KINDS =
@@ -62,7 +67,8 @@ final class ProblemDetector {
       for (Generation generation : definition.getGenerationsList()) {
         int number = generation.getNumber();
         for (var problem :
-            current(definition.getKind(), generation, reports.status(number)).entrySet()) {
+            current(definition, generation, reports.status(definition.getKind(), number))
+                .entrySet()) {
           Key key = new Key(number, problem.getKey());
           long since = sightings.containsKey(key) ? sightings.get(key).sinceNanos() : nowNanos;
           next.put(key, new Sighting(since, problem.getValue()));
@@ -84,23 +90,30 @@ final class ProblemDetector {
   }
 
   private Map<GenerationProblemKind, String> current(
-      String kind, Generation generation, List<GenerationStatus> reports) {
+      StoredDefinition definition, Generation generation, List<GenerationStatus> reports) {
     boolean serving = generation.getState() == GenerationState.SERVING;
     boolean removing = generation.getState() == GenerationState.REMOVING;
     boolean wanted =
-        !generation.getFrozen() && (serving || generation.getState() == GenerationState.BUILDING);
+        !generation.getFrozen()
+            && !definition.hasPause()
+            && (serving || generation.getState() == GenerationState.BUILDING);
     List<PartStatus> parts =
         reports.stream().flatMap(each -> each.getPartsList().stream()).toList();
     Map<GenerationProblemKind, String> problems = new EnumMap<>(GenerationProblemKind.class);
     parts.stream()
         // StopDetector reports a start that takes too long.
-        .filter(part -> !part.getError().isEmpty() && !part.getError().endsWith("not started yet"))
+        .filter(part -> !part.getError().isEmpty() && part.getState() != State.STARTING)
         .filter(
             part ->
                 wanted
-                    || part.getPart().equals(DefinitionHealth.ABANDONED_PART)
-                    || (removing && REMOVAL_PARTS.contains(part.getPart())))
-        .collect(Collectors.groupingBy(part -> classify(kind, part, removing)))
+                    || part.getReason() == Reason.SLOT_ABANDONED
+                    || (removing && REMOVAL_REASONS.contains(part.getReason())))
+        .collect(
+            Collectors.groupingBy(
+                part ->
+                    removing && part.getReason() == Reason.SLOT_NOT_DROPPED
+                        ? GenerationProblemKind.ABANDONED_SLOT
+                        : classify(part)))
         .forEach((problem, affected) -> problems.put(problem, describe(affected)));
     if (!wanted) {
       return problems;
@@ -109,7 +122,7 @@ final class ProblemDetector {
         sightings.get(new Key(generation.getNumber(), GenerationProblemKind.FAILING));
     if (failure != null
         && !problems.containsKey(GenerationProblemKind.AWAITING_TAKE_OVER)
-        && StopReason.of(kind, reports).isPresent()) {
+        && StopReason.of(definition.getKind(), reports).isPresent()) {
       // A task that keeps failing reports no error while it restarts.
       problems.putIfAbsent(GenerationProblemKind.FAILING, failure.detail());
     }
@@ -128,35 +141,26 @@ final class ProblemDetector {
   static List<String> skippedChanges(List<GenerationStatus> reports) {
     return reports.stream()
         .flatMap(each -> each.getPartsList().stream())
-        .flatMap(part -> part.getWarningsList().stream())
-        .filter(SkippedChanges::isWarning)
+        .flatMap(part -> part.getSkippedChangesList().stream())
         .distinct()
         .toList();
   }
 
-  private static GenerationProblemKind classify(String kind, PartStatus part, boolean removing) {
-    if (part.getPart().equals(DefinitionHealth.TAKE_OVER_PART)) {
-      return GenerationProblemKind.AWAITING_TAKE_OVER;
-    }
-    if (part.getPart().equals(DefinitionHealth.ABANDONED_PART)
-        || (removing && part.getError().contains("replication slot"))) {
-      return GenerationProblemKind.ABANDONED_SLOT;
-    }
-    if (kind.equals("ChangeSource") && InputProgress.isTable(part)) {
-      if (part.getError().contains(DefinitionHealth.WITHHELD)) {
-        return GenerationProblemKind.WITHHOLDING;
-      }
-      // A warning marks a table whose captured rows are out of date.
-      return part.getWarningsCount() > 0
-          ? GenerationProblemKind.FAILING
-          : GenerationProblemKind.DEGRADED;
-    }
-    return part.getRunning() ? GenerationProblemKind.DEGRADED : GenerationProblemKind.FAILING;
+  private static GenerationProblemKind classify(PartStatus part) {
+    return switch (part.getReason()) {
+      case TAKE_OVER_REQUIRED -> GenerationProblemKind.AWAITING_TAKE_OVER;
+      case SLOT_ABANDONED -> GenerationProblemKind.ABANDONED_SLOT;
+      case TABLE_WITHHELD -> GenerationProblemKind.WITHHOLDING;
+      default ->
+          part.getState() == State.DEGRADED
+              ? GenerationProblemKind.DEGRADED
+              : GenerationProblemKind.FAILING;
+    };
   }
 
   private static String describe(List<PartStatus> affected) {
     PartStatus first = affected.get(0);
-    if (SELF_EXPLAINING_PARTS.contains(first.getPart())) {
+    if (SELF_EXPLAINING_REASONS.contains(first.getReason())) {
       return first.getError();
     }
     long others = affected.stream().map(PartStatus::getPart).distinct().count() - 1;

@@ -44,7 +44,9 @@ final class StopDetector {
     Map<Integer, StopReason> found = new HashMap<>();
     for (StoredDefinition definition : definitions) {
       for (Generation generation : definition.getGenerationsList()) {
-        if (generation.getState() != GenerationState.SERVING || generation.getFrozen()) {
+        if (generation.getState() != GenerationState.SERVING
+            || generation.getFrozen()
+            || definition.hasPause()) {
           continue;
         }
         int number = generation.getNumber();
@@ -56,7 +58,8 @@ final class StopDetector {
             deadlines == null
                 ? nowNanos + TIMEOUT_AFTER_ELECTION.toNanos()
                 : deadlines.getOrDefault(number, renewed);
-        Optional<StopReason> reason = StopReason.of(definition.getKind(), reports.status(number));
+        Optional<StopReason> reason =
+            StopReason.of(definition.getKind(), reports.status(definition.getKind(), number));
         next.put(number, reason.isEmpty() ? renewed : deadline);
         reason.filter(any -> nowNanos - deadline >= 0).ifPresent(why -> found.put(number, why));
       }

@@ -1,15 +1,16 @@
 package io.byssus.controlplane.replayers;
 
-import io.byssus.clustermap.health.DefinitionHealth;
 import io.byssus.proto.definitions.v1.GenerationStatus;
 import io.byssus.proto.definitions.v1.PartStatus;
+import io.byssus.proto.definitions.v1.PartStatus.Reason;
+import io.byssus.proto.definitions.v1.PartStatus.Role;
+import io.byssus.proto.definitions.v1.PartStatus.State;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
 /**
- * Why no replayer runs a generation. It is derived from the parts that replayers of every release
- * report, so it is also correct during an upgrade.
+ * Why no replayer runs a generation.
  *
  * @param detail the cause in words, with the next step
  */
@@ -25,9 +26,11 @@ record StopReason(Cause cause, String detail) {
   static final StopReason FENCED =
       new StopReason(Cause.ERROR, "the cluster is fenced; see 'byssus admin status'");
 
-  /** If a generation has one of these parts, that part decides whether the generation runs. */
-  private static final Set<String> MAIN_PARTS =
-      Set.of("capture", "connector", "documents", "events", "queue", "schedule");
+  /**
+   * If a generation has a part with one of these roles, that part decides whether the generation
+   * runs.
+   */
+  private static final Set<Role> MAIN_ROLES = Set.of(Role.MAIN, Role.INPUT, Role.CAPTURE);
 
   private static final Set<String> CONNECT_KINDS = Set.of("ChangeSource", "Connector");
 
@@ -36,9 +39,9 @@ record StopReason(Cause cause, String detail) {
     List<PartStatus> all =
         reports.stream()
             .flatMap(each -> each.getPartsList().stream())
-            .filter(part -> !part.getPart().equals(DefinitionHealth.ABANDONED_PART))
+            .filter(part -> part.getReason() != Reason.SLOT_ABANDONED)
             .toList();
-    List<PartStatus> main = all.stream().filter(p -> MAIN_PARTS.contains(p.getPart())).toList();
+    List<PartStatus> main = all.stream().filter(p -> MAIN_ROLES.contains(p.getRole())).toList();
     List<PartStatus> deciding = main.isEmpty() ? all : main;
     if (deciding.stream().anyMatch(StopReason::isWorking)) {
       return Optional.empty();
@@ -55,19 +58,14 @@ record StopReason(Cause cause, String detail) {
 
   private static boolean isWorking(PartStatus part) {
     return part.getRunning()
-        && switch (part.getPart()) {
-          // A task reports this while it waits for its stored offsets.
-          case "capture" -> !part.getProgress().equals("starting") || part.getRecords() > 0;
-          case "queue" -> !part.getProgress().contains("ready to take over");
-          // These parts only hold warnings.
-          case "offsets", "dead letters", "previous generation" -> false;
-          default -> true;
-        };
+        && part.getRole() != Role.NOTICE
+        && part.getState() != State.STARTING
+        && part.getState() != State.STANDBY;
   }
 
   private static StopReason failed(String nodeId, PartStatus part) {
     return new StopReason(
-        part.getError().startsWith("Kafka Connect ") ? Cause.KAFKA_CONNECT : Cause.ERROR,
+        part.getReason() == Reason.CONNECT_UNAVAILABLE ? Cause.KAFKA_CONNECT : Cause.ERROR,
         "%s on %s reports: %s".formatted(part.getPart(), nodeId, part.getError()));
   }
 

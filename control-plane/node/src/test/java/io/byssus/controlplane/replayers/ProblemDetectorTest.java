@@ -7,6 +7,9 @@ import io.byssus.controlplane.state.GenerationReports;
 import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.definitions.v1.PartStatus;
+import io.byssus.proto.definitions.v1.PartStatus.Reason;
+import io.byssus.proto.definitions.v1.PartStatus.Role;
+import io.byssus.proto.definitions.v1.PartStatus.State;
 import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.proto.internal.v1.StoredDefinition;
 import java.time.Duration;
@@ -107,6 +110,21 @@ final class ProblemDetectorTest {
     assertEquals("", lasting(running("capture").setProgress("starting")));
     assertEquals("", lasting(failed("events", "it has not started yet")));
     assertEquals("", lasting(failed("documents", "the view has not started yet")));
+  }
+
+  @Test
+  void theNamesAndTextsOfTypedPartsHaveNoMeaning() {
+    PartStatus.Builder typed = failed("take-over", "it has not started yet").setRole(Role.INPUT);
+    assertEquals(
+        "FAILING take-over: it has not started yet",
+        lasting(
+            typed.setRunning(true).setState(State.FAILING).setReason(Reason.REPEATED_FAILURES)));
+    assertEquals("", lasting(failed("x", "y").setRole(Role.INPUT).setState(State.STARTING)));
+    assertEquals(
+        "LAGGING 500 records are waiting, and 0 are processed per second",
+        lasting(behind("x", 500, 0).setRole(Role.SHARE).setState(State.RUNNING)));
+    assertEquals(
+        "", lasting(behind("shop.a", 500, 0).setRole(Role.AUXILIARY).setState(State.RUNNING)));
   }
 
   @Test

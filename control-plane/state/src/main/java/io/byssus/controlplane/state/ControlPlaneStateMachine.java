@@ -102,6 +102,8 @@ public final class ControlPlaneStateMachine {
       case SERVE_GENERATION -> DefinitionRules.serve(state, command.getServeGeneration(), now);
       case RETIRE_GENERATION -> DefinitionRules.retire(state, command.getRetireGeneration(), now);
       case SETTLE_CONNECTION -> ConnectionRules.settle(state, command.getSettleConnection(), now);
+      case SET_DEFINITION_PAUSE ->
+          DefinitionRules.setPause(state, command.getSetDefinitionPause(), now);
       case STORE_TYPES -> TypeRules.store(state, command.getStoreTypes());
       case FORGET_GENERATION -> DefinitionRules.forget(state, command.getForgetGeneration());
       case START_OPERATION -> OperationRules.start(state, command.getStartOperation(), now);

@@ -237,9 +237,10 @@ final class DefinitionDraft {
 
   private void put(DefinitionKey key, List<Generation> generations) {
     StoredDefinition next =
-        StoredDefinition.newBuilder()
+        entries.getOrDefault(key, StoredDefinition.getDefaultInstance()).toBuilder()
             .setKind(key.kind())
             .setName(key.name())
+            .clearGenerations()
             .addAllGenerations(generations.stream().sorted(ORDER).toList())
             .build();
     if (generations.isEmpty()) {

@@ -13,6 +13,7 @@ import io.byssus.proto.internal.v1.RemoveDefinitionCommand;
 import io.byssus.proto.internal.v1.RetireGenerationCommand;
 import io.byssus.proto.internal.v1.RevertDefinitionCommand;
 import io.byssus.proto.internal.v1.ServeGenerationCommand;
+import io.byssus.proto.internal.v1.SetDefinitionPauseRequest;
 import io.byssus.proto.internal.v1.StoreDefinitionsCommand;
 import io.byssus.proto.internal.v1.StoredDefinition;
 import java.util.HashMap;
@@ -194,6 +195,8 @@ final class DefinitionRules {
     for (DefinitionKey other : state.definitions().entries().keySet()) {
       if (other.equals(key)) {
         draft.giveUp(key, generation -> true);
+        // The definition may be applied again before its generations are removed.
+        draft.entries().put(key, draft.entries().get(key).toBuilder().clearPause().build());
         continue;
       }
       state.definitions().get(other).orElseThrow().getGenerationsList().stream()
@@ -342,6 +345,20 @@ final class DefinitionRules {
               return changes(state, draft);
             })
         .orElse(Changes.NONE);
+  }
+
+  /** Pauses or resumes a definition. A repeated pause keeps the time and author of the first. */
+  static Changes setPause(ControlPlaneState state, SetDefinitionPauseRequest command, long nowMs) {
+    StoredDefinition stored =
+        present(state, new DefinitionKey(command.getKind(), command.getName()));
+    if (stored.hasPause() == command.getPaused()) {
+      return Changes.NONE;
+    }
+    StoredDefinition.Builder changed = stored.toBuilder().clearPause();
+    if (command.getPaused()) {
+      changed.getPauseBuilder().setSinceMs(nowMs).setAuthor(command.getAuthor());
+    }
+    return new Changes(List.of(), List.of(changed.build()), List.of());
   }
 
   private static StoredDefinition present(ControlPlaneState state, DefinitionKey key) {

@@ -185,7 +185,16 @@ public final class GenerationPlanner {
     if (waits && lag > allowed) {
       obstacles.add("built and catching up: " + lag + " records behind its source");
     }
-    obstacles.addAll(ServedNames.problems(state, definition, missing(state, generation, reports)));
+    obstacles.addAll(nameConflicts(state, definition, generation, reports));
     return obstacles;
+  }
+
+  /** Those {@link #obstacles} that do not end by themselves. */
+  public static List<String> nameConflicts(
+      ControlPlaneState state,
+      DefinitionKey definition,
+      Generation generation,
+      GenerationReports reports) {
+    return ServedNames.problems(state, definition, missing(state, generation, reports));
   }
 }

@@ -1,5 +1,6 @@
 package io.byssus.controlplane.state;
 
+import io.byssus.clustermap.health.ReleasedParts;
 import io.byssus.proto.definitions.v1.GenerationStatus;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.internal.v1.GenerationReport;
@@ -81,8 +82,8 @@ public final class GenerationReports {
         .sum();
   }
 
-  /** The status of a generation, node by node. */
-  public List<GenerationStatus> status(int generation) {
+  /** The typed status of a generation of some kind, node by node. */
+  public List<GenerationStatus> status(String kind, int generation) {
     return of(generation).stream()
         .map(
             reported ->
@@ -90,6 +91,7 @@ public final class GenerationReports {
                     .setNodeId(reported.nodeId)
                     .addAllParts(reported.report.getPartsList())
                     .build())
+        .map(status -> ReleasedParts.typed(kind, status))
         .toList();
   }
 

@@ -37,6 +37,7 @@ final class DefinitionJson {
     object.put("kind", definition.kind());
     object.put("name", definition.name());
     definition.table().ifPresent(table -> object.put("table", table));
+    definition.pause().ifPresent(pause -> object.put("paused_since", pause.since().toString()));
     ArrayNode generations = object.putArray("generations");
     definition.generations().forEach(each -> generations.add(generation(each)));
     definition.reads().forEach(each -> put(object.withArrayProperty("reads").addObject(), each));
@@ -86,6 +87,7 @@ final class DefinitionJson {
     ObjectNode object = JsonNodeFactory.instance.objectNode();
     object.put("node", part.nodeId());
     object.put("part", part.part());
+    object.put("role", part.role()).put("state", part.state()).put("reason", part.reason());
     object.put("running", part.running());
     object.put("error", part.error());
     object.put("records", part.records());

@@ -13,6 +13,7 @@ import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.client.definitions.GenerationState;
 import io.byssus.client.definitions.PartDescription;
 import io.byssus.expressions.ValueType;
+import io.byssus.proto.definitions.v1.PartStatus.State;
 import io.byssus.tables.types.StoredTypes;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,6 +78,7 @@ public final class DescribeCommand extends ClientCommand {
     section("", links.lines());
     section("", generations(found));
     section("", FrozenText.isFrozen(found) ? List.of(FrozenText.NOTICE) : List.of());
+    section("", FrozenText.pauseNotice(found).stream().toList());
     section("", parts(found));
     section("", namespaces(found));
     section("", columns(found));
@@ -131,7 +133,7 @@ public final class DescribeCommand extends ClientCommand {
             generation.number(),
             part.part(),
             part.nodeId(),
-            part.running() ? "running" : "stopped",
+            state(part),
             TransferProgress.number(part.records()),
             TransferProgress.number(part.lagRecords()),
             part.progress());
@@ -140,11 +142,20 @@ public final class DescribeCommand extends ClientCommand {
     if (any) {
       return table.lines();
     }
-    return FrozenText.isFrozen(found)
+    return FrozenText.isFrozen(found) || found.pause().isPresent()
         ? List.of()
         : List.of(
             "no replayer reports that it is running this definition; 'byssus admin nodes' lists the"
                 + " running replayers");
+  }
+
+  private static String state(PartDescription part) {
+    if (part.state().equals(State.PAUSED.name())) {
+      return "paused";
+    } else if (!part.running()) {
+      return "stopped";
+    }
+    return part.state().equals(State.FAILING.name()) ? "failing" : "running";
   }
 
   private static List<String> namespaces(DefinitionDescription found) {
@@ -177,7 +188,17 @@ public final class DescribeCommand extends ClientCommand {
               : "";
       generation.parts().stream()
           .filter(part -> !part.error().isEmpty())
-          .forEach(part -> errors.add("  " + origin + place(part) + ": " + part.error()));
+          .forEach(
+              part ->
+                  errors.add(
+                      "  "
+                          + origin
+                          + place(part)
+                          + ": "
+                          + part.error()
+                          + " ["
+                          + part.reason()
+                          + "]"));
     }
     return errors;
   }

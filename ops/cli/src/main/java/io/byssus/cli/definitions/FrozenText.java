@@ -2,6 +2,7 @@ package io.byssus.cli.definitions;
 
 import io.byssus.client.definitions.DefinitionDescription;
 import io.byssus.client.definitions.GenerationDescription;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
 /** How the commands show that a definition is frozen, stopped or failing. */
@@ -22,6 +23,20 @@ public final class FrozenText {
   /** Whether the definition waits for a rebuild. */
   static boolean isFrozen(DefinitionDescription definition) {
     return definition.current().filter(GenerationDescription::frozen).isPresent();
+  }
+
+  /** What to say about a paused definition; empty if it is not paused. */
+  static Optional<String> pauseNotice(DefinitionDescription definition) {
+    return definition
+        .pause()
+        .map(
+            pause ->
+                "%1$s %2$s was paused at %3$s%4$s, and does not run until 'byssus resume %1$s %2$s'"
+                    .formatted(
+                        definition.kind(),
+                        definition.name(),
+                        pause.since().truncatedTo(ChronoUnit.SECONDS),
+                        pause.author().map(author -> " by " + author).orElse("")));
   }
 
   /** A generation's state, such as {@code SERVING (frozen)} or {@code STOPPED}. */

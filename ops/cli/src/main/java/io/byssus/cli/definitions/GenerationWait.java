@@ -8,7 +8,7 @@ import io.byssus.client.definitions.DefinitionDescription;
 import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.client.definitions.GenerationState;
 import io.byssus.client.definitions.PartDescription;
-import io.byssus.clustermap.health.DefinitionHealth;
+import io.byssus.proto.definitions.v1.PartStatus.Reason;
 import io.byssus.runtime.Await;
 import io.byssus.runtime.PollInterval;
 import java.io.PrintStream;
@@ -114,6 +114,13 @@ public final class GenerationWait {
                   + " for it; 'byssus describe' shows its status");
           waiting.remove(each);
           exit = ExitCodes.CONFLICT;
+        } else if (now.pause().isPresent()) {
+          err.println(FrozenText.pauseNotice(now).orElseThrow());
+          waiting.remove(each);
+          GenerationDescription current = now.current().orElseThrow();
+          if (current.state() != GenerationState.SERVING || current.isReconnecting()) {
+            exit = ExitCodes.CONFLICT;
+          }
         } else if (serves(each, now.current().orElseThrow(), waiting)) {
           waiting.remove(each);
         } else if (now.current().orElseThrow().frozen()) {
@@ -177,7 +184,7 @@ public final class GenerationWait {
 
   private static Optional<String> takeOverReason(DefinitionDescription definition) {
     return definition.current().orElseThrow().parts().stream()
-        .filter(part -> part.part().equals(DefinitionHealth.TAKE_OVER_PART))
+        .filter(part -> part.reason().equals(Reason.TAKE_OVER_REQUIRED.name()))
         .map(PartDescription::error)
         .findFirst();
   }

@@ -89,7 +89,7 @@ public final class GetCommand extends ClientCommand {
           definition.kind(),
           definition.name(),
           latest.number(),
-          state(definition, latest),
+          state(definition, latest) + definition.pause().map(any -> " (paused)").orElse(""),
           latest.applied());
     }
     return table;

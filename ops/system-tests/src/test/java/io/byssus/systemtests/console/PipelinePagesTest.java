@@ -124,6 +124,15 @@ final class PipelinePagesTest {
     BROWSER.press(Keys.TAB.toString().repeat(7), Keys.ENTER);
     BROWSER.awaitText(".page-title", "notes", "View", "Serving");
     BROWSER.awaitText("[aria-label=Parts] tr", "documents", "replayer-1", "Running");
+
+    BROWSER.click("Pause");
+    BROWSER.click("dialog", "Pause");
+    BROWSER.awaitText(".page-title", "notes", "Paused");
+    BROWSER.awaitText("[aria-label=Parts] tr", "documents", "Paused", "DEFINITION_PAUSED");
+    BROWSER.screenshot("definition-paused");
+    BROWSER.click("Resume");
+    BROWSER.click("dialog", "Resume");
+    BROWSER.awaitText("[aria-label=Parts] tr", "documents", "replayer-1", "Running");
   }
 
   @Test

@@ -2,10 +2,13 @@ package io.byssus.systemtests.docs;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.Descriptors.EnumDescriptor;
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.TextFormat;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.access.v1.AccessRule;
+import io.byssus.proto.definitions.v1.PartStatus;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -94,6 +97,30 @@ final class ProtocolPages {
         ExitCodes.help().entrySet().stream()
             .map(code -> List.of(code.getKey(), code.getValue()))
             .toList());
+    return page;
+  }
+
+  static Page status(Path root) throws IOException {
+    Page page =
+        new Page(
+            "Status of definitions",
+            "`byssus describe`, the console and `GetDefinition` show the parts of each generation."
+                + " A part has a role, a state and, if there is something to explain, a reason."
+                + " These codes never change, so programs should read them instead of names and"
+                + " messages.");
+    String source =
+        Files.readString(root.resolve(SOURCES).resolve("definitions/v1/definitions.proto"));
+    for (EnumDescriptor type : PartStatus.getDescriptor().getEnumTypes()) {
+      List<List<String>> rows = new ArrayList<>();
+      for (EnumValueDescriptor code : type.getValues().subList(1, type.getValues().size())) {
+        Matcher value =
+            Pattern.compile("(?m)" + COMMENT + "^ {4}" + code.getName() + " = ").matcher(source);
+        assertTrue(value.find(), code + " is not in the .proto file");
+        rows.add(List.of(Page.code(code.getName()), text(value.group(1))));
+      }
+      page.heading(2, type.getName() + "s");
+      page.table(List.of(type.getName().toLowerCase(Locale.ROOT), "meaning"), rows);
+    }
     return page;
   }
 

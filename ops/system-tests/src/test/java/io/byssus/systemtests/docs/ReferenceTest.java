@@ -12,7 +12,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The reference pages equal what the code generates. {@code -Dbyssus.docs.write} rewrites them. */
 final class ReferenceTest {
   @ParameterizedTest
-  @ValueSource(strings = {"commands", "configuration", "definitions", "rpcs", "errors", "metrics"})
+  @ValueSource(
+      strings = {"commands", "configuration", "definitions", "rpcs", "errors", "status", "metrics"})
   void thePageIsUpToDate(String name) throws Exception {
     SourceTree tree = SourceTree.find();
     String generated = generate(name, tree).toString();
@@ -34,6 +35,7 @@ final class ReferenceTest {
       case "definitions" -> SettingsPages.definitions();
       case "rpcs" -> ProtocolPages.rpcs(tree.root());
       case "errors" -> ProtocolPages.errors(tree.root());
+      case "status" -> ProtocolPages.status(tree.root());
       case "metrics" -> MetricReference.generate(tree);
       default -> throw new IllegalArgumentException(name);
     };

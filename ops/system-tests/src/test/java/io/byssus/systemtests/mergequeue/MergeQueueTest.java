@@ -108,6 +108,36 @@ final class MergeQueueTest {
     }
   }
 
+  @Test
+  void aPausedDefinitionAcceptsChangesAndRunsNoChecks() throws Exception {
+    MergeQueueProject project = project("held", Kind.PLAIN);
+    client.definitions().apply(project.definition("held"));
+    Awaitility.await()
+        .atMost(LIMIT)
+        .until(() -> client.definitions().get("MergeQueue", "held").serving().isPresent());
+    client.definitions().pause("MergeQueue", "held");
+    Awaitility.await()
+        .atMost(LIMIT)
+        .until(
+            () ->
+                client
+                    .definitions()
+                    .get("MergeQueue", "held")
+                    .serving()
+                    .orElseThrow()
+                    .parts()
+                    .stream()
+                    .anyMatch(part -> part.reason().equals("DEFINITION_PAUSED") && part.running()));
+    MergeQueueClient queue = client.mergeQueue("held");
+    QueuedChange change = enqueue(queue, project.proposals().get(0));
+    try (QueueWorker worker = worker("held", 1)) {
+      assertEquals(
+          ChangeState.WAITING, queue.awaitEnd(change.number(), Duration.ofSeconds(3)).state());
+      client.definitions().resume("MergeQueue", "held");
+      assertEquals(ChangeState.LANDED, queue.awaitEnd(change.number(), LIMIT).state());
+    }
+  }
+
   /** Each run is asked for by a branch of its own, and what was reported before does not count. */
   @Test
   void resultsFromOutsideCountForOneRun() throws Exception {

@@ -6,6 +6,8 @@ import io.byssus.definitions.family.Ownership;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.proto.definitions.v1.GenerationState;
+import io.byssus.proto.definitions.v1.PartStatus.Reason;
+import io.byssus.proto.definitions.v1.PartStatus.Role;
 import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.runtime.Meters;
 import io.byssus.runtime.ServiceLoop;
@@ -139,11 +141,13 @@ public final class SlotMonitor implements GenerationRun {
       report
           .addPartsBuilder()
           .setPart(DefinitionHealth.ABANDONED_PART)
+          .setRole(Role.NOTICE)
+          .setReason(Reason.SLOT_ABANDONED)
           .setError(
               ("nothing reads replication %s %s, so the server at %s keeps its WAL; unless the"
-                   + " reader is another cluster that is stopped, connect to database %s and"
-                   + " execute SELECT pg_drop_replication_slot('%5$s'); DROP PUBLICATION IF EXISTS"
-                   + " %5$s")
+                      + " reader is another cluster that is stopped, connect to database %s and"
+                      + " execute SELECT pg_drop_replication_slot('%5$s'); DROP PUBLICATION IF EXISTS"
+                      + " %5$s")
                   .formatted(
                       one ? "slot" : "slots",
                       String.join(", ", slots),

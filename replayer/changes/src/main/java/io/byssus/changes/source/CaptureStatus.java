@@ -3,8 +3,12 @@ package io.byssus.changes.source;
 import com.google.common.collect.Lists;
 import io.byssus.changes.database.ChangeStream;
 import io.byssus.changes.database.DatabaseCheck;
+import io.byssus.clustermap.health.DefinitionHealth;
+import io.byssus.clustermap.health.PartStates;
 import io.byssus.clustermap.health.SkippedChanges;
 import io.byssus.proto.definitions.v1.PartStatus;
+import io.byssus.proto.definitions.v1.PartStatus.Reason;
+import io.byssus.proto.definitions.v1.PartStatus.Role;
 import io.byssus.proto.internal.v1.ConnectionCheck;
 import io.byssus.tables.TableName;
 import java.time.Clock;
@@ -36,7 +40,6 @@ final class CaptureStatus {
 
   static final String SUSPECT = "suspect: may be out of date until a new snapshot completes";
 
-  /** The control plane treats a source that keeps reporting this text as stopped. */
   private static final String STARTING = "starting";
 
   static final String NO_TABLES =
@@ -257,13 +260,18 @@ final class CaptureStatus {
     List<PartStatus> parts = new ArrayList<>();
     String error = stall;
     PartStatus.Builder capture =
-        PartStatus.newBuilder()
-            .setPart("capture")
+        PartStates.running("capture", Role.CAPTURE)
             .setRunning(error.isEmpty())
             .setError(error)
             .setRecords(records.sum())
             .setLagMs(recent ? lagMillis : 0)
             .setProgress(progress);
+    if (!error.isEmpty()) {
+      capture.setReason(Reason.CAPTURE_STALLED);
+    } else if (progress.equals(STARTING) && capture.getRecords() == 0) {
+      // The task waits for its stored offsets.
+      capture.setReason(Reason.NOT_STARTED);
+    }
     capture.addAllWarnings(warnings(skipped));
     capture.addAllWarnings(streamWarnings).addAllWarnings(warnings);
     if (checked && leftOut.keySet().containsAll(existing)) {
@@ -294,18 +302,22 @@ final class CaptureStatus {
             .findFirst()
             .orElse("");
     PartStatus.Builder part =
-        PartStatus.newBuilder()
-            .setPart(table.toString())
+        PartStates.running(table.toString(), Role.CAPTURED_TABLE)
+            .setReason(Reason.TABLE_NOT_CAPTURED)
             .setError(error)
             .setRunning(error.isEmpty());
     String suspicion = suspects.get(table);
     if (suspicion != null) {
       part.setProgress(SUSPECT)
+          .setReason(Reason.TABLE_SUSPECT)
           .addWarnings(
               table
                   + " is suspect (its captured rows may be out of date until a new snapshot"
                   + " completes): "
                   + suspicion);
+    }
+    if (error.contains(DefinitionHealth.WITHHELD)) {
+      part.setReason(Reason.TABLE_WITHHELD);
     }
     return part.build();
   }

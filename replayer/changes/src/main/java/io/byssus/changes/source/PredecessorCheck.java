@@ -1,11 +1,13 @@
 package io.byssus.changes.source;
 
 import io.byssus.client.definitions.GenerationDescription;
+import io.byssus.clustermap.health.PartStates;
 import io.byssus.clustermap.health.SkippedChanges;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.definitions.v1.PartStatus;
+import io.byssus.proto.definitions.v1.PartStatus.Role;
 import io.byssus.replayer.OffsetBackup;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.kafka.Topics;
@@ -80,8 +82,7 @@ final class PredecessorCheck implements AutoCloseable {
     List<String> warnings = store.warnings();
     String error = hasPassed() ? "" : loop.lastError();
     return Optional.of(
-            PartStatus.newBuilder()
-                .setPart("previous generation")
+            PartStates.running("previous generation", Role.NOTICE)
                 .setRunning(error.isEmpty())
                 .setError(error)
                 .setProgress(progress)

@@ -4,9 +4,11 @@ import io.byssus.changes.postgres.PostgresDatabase;
 import io.byssus.changes.postgres.PostgresSettings;
 import io.byssus.definitions.family.Ownership;
 import io.byssus.definitions.family.Ownership.Owner;
+import io.byssus.definitions.family.PartFailureException;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.definitions.family.TakeOverRequiredException;
+import io.byssus.proto.definitions.v1.PartStatus.Reason;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
 import java.time.Duration;
@@ -81,11 +83,13 @@ public final class SlotRemoval {
           "Skipping replication slot {} of change source {}: {}", slot, source, e.getMessage());
       return;
     }
-    throw new IllegalStateException(
+    throw new PartFailureException(
+        Reason.SLOT_NOT_DROPPED,
         ("replication slot %1$s is not dropped, because it may belong to a cluster from which an"
                 + " earlier release restored this one; if no cluster uses it, execute SELECT"
                 + " pg_drop_replication_slot('%1$s')")
-            .formatted(slot));
+            .formatted(slot),
+        null);
   }
 
   /** False if that is unknown; the removal then reports the failure of the current settings. */
@@ -110,6 +114,7 @@ public final class SlotRemoval {
         message.contains(slot)
             ? message
             : "replication slot " + slot + " was not dropped: " + message;
-    return new IllegalStateException(named + "; the removal is retried; " + until, cause);
+    return new PartFailureException(
+        Reason.SLOT_NOT_DROPPED, named + "; the removal is retried; " + until, cause);
   }
 }

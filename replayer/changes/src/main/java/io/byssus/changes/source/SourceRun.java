@@ -2,11 +2,12 @@ package io.byssus.changes.source;
 
 import io.byssus.changes.namespace.ClusterClients;
 import io.byssus.changes.postgres.SlotMonitor;
+import io.byssus.clustermap.health.PartStates;
 import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.proto.definitions.v1.GenerationState;
-import io.byssus.proto.definitions.v1.PartStatus;
+import io.byssus.proto.definitions.v1.PartStatus.Role;
 import io.byssus.proto.internal.v1.ConnectionCheck;
 import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.runtime.kafka.Topics;
@@ -116,13 +117,11 @@ public final class SourceRun implements GenerationRun {
                     .setReady(here.isComplete() && predecessor.hasPassed()));
     if (!now.running() && !now.error().isEmpty()) {
       report.clearParts();
-      report
-          .addPartsBuilder()
-          .setPart(CONNECTOR)
-          .setError(now.error())
-          .addAllWarnings(CaptureStatus.gapWarnings(connector.get(ChangeSourceConfig.TOPICS)));
+      report.addParts(
+          PartStates.failing(CONNECTOR, Role.CAPTURE, now.reason(), now.error())
+              .addAllWarnings(CaptureStatus.gapWarnings(connector.get(ChangeSourceConfig.TOPICS))));
     } else if (!now.error().isEmpty()) {
-      report.addParts(PartStatus.newBuilder().setPart("connector").setError(now.error()));
+      report.addParts(PartStates.failing("connector", Role.MAIN, now.reason(), now.error()));
     }
     predecessor.part().ifPresent(report::addParts);
     slot.ifPresent(monitor -> report.mergeFrom(monitor.report()));

@@ -2,10 +2,10 @@ package io.byssus.changes.verify;
 
 import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.source.TableRows;
-import io.byssus.clustermap.health.DefinitionHealth;
 import io.byssus.definitions.family.OperationTask;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.proto.definitions.v1.PartStatus.Reason;
 import io.byssus.proto.operations.v1.OperationProgress;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
@@ -240,7 +240,7 @@ public final class Verification {
         .anyMatch(
             part ->
                 part.part().equals(table.toString())
-                    && part.error().startsWith(DefinitionHealth.WITHHELD));
+                    && part.reason().equals(Reason.TABLE_WITHHELD.name()));
   }
 
   private Optional<TableComparison.Repair> repair(TableName table) {

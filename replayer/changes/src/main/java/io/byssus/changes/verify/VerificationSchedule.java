@@ -6,10 +6,12 @@ import io.byssus.client.DefinitionsClient;
 import io.byssus.client.OperationsClient;
 import io.byssus.client.operations.OperationDescription;
 import io.byssus.client.operations.OperationState;
+import io.byssus.clustermap.health.PartStates;
 import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.proto.definitions.v1.PartStatus;
+import io.byssus.proto.definitions.v1.PartStatus.Role;
 import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.runtime.ServiceLoop;
 import java.time.Clock;
@@ -39,8 +41,7 @@ public final class VerificationSchedule implements GenerationRun {
   private final VerificationMetrics metrics;
   private final ServiceLoop loop =
       ServiceLoop.named("verification-schedule").interval(INTERVAL).build(this::look);
-  private volatile PartStatus status =
-      PartStatus.newBuilder().setPart("schedule").setRunning(true).build();
+  private volatile PartStatus status = PartStates.running("schedule", Role.MAIN).build();
 
   private VerificationSchedule(
       String name,
@@ -74,7 +75,7 @@ public final class VerificationSchedule implements GenerationRun {
 
   /** Measures, and starts what is due. */
   private void look() {
-    PartStatus.Builder now = PartStatus.newBuilder().setPart("schedule").setRunning(true);
+    PartStatus.Builder now = PartStates.running("schedule", Role.MAIN);
     try {
       List<OperationDescription> mine =
           operations.list().stream()

@@ -52,6 +52,14 @@ public interface Family {
   }
 
   /**
+   * Whether {@link #start} is also called for a {@linkplain RunnableGeneration#paused paused}
+   * generation, because its run serves reads. Such a run must not change anything outside.
+   */
+  default boolean runsWhilePaused() {
+    return false;
+  }
+
+  /**
    * Starts this process' part of a generation. Every replayer does the same; the engines divide the
    * work. Returns at once: what takes time, or waits for a system that is away, goes on by itself
    * and is reported by {@link GenerationRun#report}.
@@ -61,8 +69,8 @@ public interface Family {
   GenerationRun start(RunnableGeneration generation, ReplayerContext context);
 
   /**
-   * Starts to monitor the outside objects of a generation that is frozen or being removed. Returns
-   * at once, and changes nothing.
+   * Starts to monitor the outside objects of a generation that is paused, frozen or being removed.
+   * Returns at once, and changes nothing.
    */
   default Optional<GenerationRun> monitor(RunnableGeneration generation, ReplayerContext context) {
     return Optional.empty();

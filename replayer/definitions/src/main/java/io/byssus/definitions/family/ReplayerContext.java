@@ -1,6 +1,7 @@
 package io.byssus.definitions.family;
 
 import io.byssus.client.ByssusClient;
+import io.byssus.proto.definitions.v1.PartStatus.Reason;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Path;
@@ -44,6 +45,15 @@ public record ReplayerContext(
    * @param running whether its tasks run
    * @param nodeId where; empty: nowhere
    * @param error why it does not run; empty: nothing is wrong
+   * @param ofWorker whether the error is Kafka Connect's own
    */
-  public record ConnectorStatus(boolean running, String nodeId, String error) {}
+  public record ConnectorStatus(boolean running, String nodeId, String error, boolean ofWorker) {
+    /** The code of the error. */
+    public Reason reason() {
+      if (error.isEmpty()) {
+        return Reason.REASON_UNSPECIFIED;
+      }
+      return ofWorker ? Reason.CONNECT_UNAVAILABLE : Reason.CONNECTOR_FAILED;
+    }
+  }
 }

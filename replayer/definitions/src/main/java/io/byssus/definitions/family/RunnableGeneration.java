@@ -18,6 +18,7 @@ import java.util.Optional;
  *     not share topics
  * @param connection the changes of its connection settings
  * @param typed whether it computes with the types of its inputs; false before cluster format 5
+ * @param paused whether its definition is paused. A change ends the generation's run
  */
 public record RunnableGeneration(
     int number,
@@ -28,7 +29,8 @@ public record RunnableGeneration(
     boolean frozen,
     int epoch,
     Connection connection,
-    boolean typed) {
+    boolean typed,
+    boolean paused) {
   /**
    * The changes of a generation's connection settings. Each one restarts the generation's run.
    *
@@ -60,6 +62,7 @@ public record RunnableGeneration(
         frozen,
         epoch,
         new Connection(0, 0, Optional.empty()),
+        false,
         false);
   }
 }

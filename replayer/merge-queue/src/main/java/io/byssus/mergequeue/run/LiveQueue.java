@@ -35,6 +35,7 @@ public final class LiveQueue implements AutoCloseable {
 
   private final EventLog events;
   private final Meters meters;
+  private final boolean idle;
   private final LeaseTable leases = new LeaseTable();
   private final WorkerBoard workers = new WorkerBoard();
   private final Waiters waiters = new Waiters();
@@ -44,8 +45,13 @@ public final class LiveQueue implements AutoCloseable {
   private volatile boolean closed;
   private volatile CompletableFuture<Long> configured = CompletableFuture.completedFuture(-1L);
 
-  /** Takes ownership of {@code events} and {@code meters}. */
-  LiveQueue(EventLog events, QueueView first, Meters meters) {
+  /**
+   * Takes ownership of {@code events} and {@code meters}.
+   *
+   * @param idle whether it grants and renews no leases
+   */
+  LiveQueue(EventLog events, QueueView first, Meters meters, boolean idle) {
+    this.idle = idle;
     this.events = events;
     this.meters = meters;
     publish(first);
@@ -168,7 +174,8 @@ public final class LiveQueue implements AutoCloseable {
   }
 
   Optional<Action> lease(String worker, boolean checks) {
-    Optional<Action> action = leases.lease(worker, checks, System.nanoTime());
+    Optional<Action> action =
+        idle ? Optional.empty() : leases.lease(worker, checks, System.nanoTime());
     if (action.isPresent()) {
       revision.incrementAndGet();
     }
@@ -176,7 +183,7 @@ public final class LiveQueue implements AutoCloseable {
   }
 
   boolean renew(String worker, Action action, List<CheckStatus> finished) {
-    boolean wanted = leases.renew(worker, action, System.nanoTime());
+    boolean wanted = !idle && leases.renew(worker, action, System.nanoTime());
     if (wanted && leases.progress(action, finished)) {
       changed();
     }

@@ -9,11 +9,14 @@ import java.util.Map;
  *
  * @param names the queue's
  * @param live all queues that this process runs, by name
+ * @param paused whether its definition is paused, so that workers get no work
  */
-record QueueHost(QueueNames names, ReplayerContext context, Map<String, LiveQueue> live) {
+record QueueHost(
+    QueueNames names, ReplayerContext context, Map<String, LiveQueue> live, boolean paused) {
   LiveQueue open(QueueView view) {
     var meters = new Meters(context.metrics(), "definition", names.queue());
-    LiveQueue queue = new LiveQueue(new EventLog(names.events(), context.kafka()), view, meters);
+    LiveQueue queue =
+        new LiveQueue(new EventLog(names.events(), context.kafka()), view, meters, paused);
     live.put(names.queue(), queue);
     return queue;
   }

@@ -17,6 +17,9 @@ import io.byssus.mergequeue.state.QueueStateMachine;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.definitions.v1.PartStatus;
+import io.byssus.proto.definitions.v1.PartStatus.Reason;
+import io.byssus.proto.definitions.v1.PartStatus.Role;
+import io.byssus.proto.definitions.v1.PartStatus.State;
 import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.proto.mergequeue.v1.CheckSettings;
 import io.byssus.proto.mergequeue.v1.MergeMethod;
@@ -57,7 +60,9 @@ public final class QueueRun implements GenerationRun, StreamsLoop.Application {
   public static QueueRun start(
       RunnableGeneration generation, ReplayerContext context, Map<String, LiveQueue> live) {
     QueueRun run =
-        new QueueRun(generation, new QueueHost(names(generation, context), context, live));
+        new QueueRun(
+            generation,
+            new QueueHost(names(generation, context), context, live, generation.paused()));
     run.loop.start();
     return run;
   }
@@ -150,10 +155,7 @@ public final class QueueRun implements GenerationRun, StreamsLoop.Application {
     String problem = loop.problem();
     LiveQueue queue = host.live().get(host.names().queue());
     PartStatus.Builder part =
-        PartStatus.newBuilder()
-            .setPart("queue")
-            .setRunning(problem.isEmpty())
-            .setError(problem)
+        StreamsLoop.part("queue", Role.MAIN, problem)
             .setProgress("standby; ready to take over the queue");
     if (queue != null) {
       int waiting = queue.view().state().waiting().size();
@@ -163,6 +165,15 @@ public final class QueueRun implements GenerationRun, StreamsLoop.Application {
               (queue.view().state().queue().getPaused() ? "paused; " : blocked)
                   + waiting
                   + (waiting == 1 ? " change is waiting" : " changes are waiting"));
+    }
+    if (problem.isEmpty() && queue == null) {
+      part.setState(State.STANDBY);
+    } else if (problem.isEmpty() && host.paused()) {
+      part.setReason(Reason.DEFINITION_PAUSED);
+    } else if (problem.isEmpty() && queue.view().state().queue().getPaused()) {
+      part.setReason(Reason.QUEUE_PAUSED);
+    } else if (problem.isEmpty() && !queue.board().problem().isEmpty()) {
+      part.setReason(Reason.QUEUE_BLOCKED);
     }
     return GenerationReport.newBuilder().addParts(part).setReady(problem.isEmpty()).build();
   }

@@ -89,7 +89,7 @@ public final class ConnectHost implements AutoCloseable {
     ConnectorState state = reportedState(connector);
     // A blocked task keeps the status RUNNING if its previous worker was killed.
     return state.error().isEmpty()
-        ? new ConnectorState(state.running(), state.nodeId(), transactions.obstacle())
+        ? new ConnectorState(state.running(), state.nodeId(), transactions.obstacle(), true)
         : state;
   }
 
@@ -97,7 +97,7 @@ public final class ConnectHost implements AutoCloseable {
     Optional<ConnectWorker> running = worker.filter(ConnectWorker::ready);
     if (running.isEmpty()) {
       return new ConnectorState(
-          false, "", fault.isEmpty() ? "" : "Kafka Connect failed to start: " + fault);
+          false, "", fault.isEmpty() ? "" : "Kafka Connect failed to start: " + fault, true);
     }
     WantedConnectors connectors = wanted;
     Map<String, Map<String, String>> present = running.get().connectors();
@@ -179,7 +179,7 @@ public final class ConnectHost implements AutoCloseable {
       worker =
           Optional.of(
               ConnectWorker.start(
-                  worked, address, credentials, connector -> wanted.isFrozen(connector)));
+                  worked, address, credentials, connector -> wanted.mustNotStart(connector)));
       fault = "";
     } catch (RuntimeException e) {
       failed(e);

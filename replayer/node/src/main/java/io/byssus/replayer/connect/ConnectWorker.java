@@ -11,12 +11,14 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.connect.connector.policy.AllConnectorClientConfigOverridePolicy;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.NotFoundException;
 import org.apache.kafka.connect.json.JsonConverter;
+import org.apache.kafka.connect.runtime.TargetState;
 import org.apache.kafka.connect.runtime.Worker;
 import org.apache.kafka.connect.runtime.WorkerConfigTransformer;
 import org.apache.kafka.connect.runtime.distributed.DistributedConfig;
@@ -125,7 +127,9 @@ final class ConnectWorker implements AutoCloseable {
       public Map<String, String> transform(String connector, Map<String, String> config) {
         if (connector != null && frozen.test(connector)) {
           throw new ConnectException(
-              "connector " + connector + " was not started, because its generation is frozen");
+              "connector "
+                  + connector
+                  + " was not started, because its generation is frozen or paused");
         }
         Map<String, String> resolved = worker.configTransformer().transform(connector, config);
         return resolved == null || resolved.containsKey("task.class")
@@ -156,6 +160,14 @@ final class ConnectWorker implements AutoCloseable {
     Map<String, Map<String, String>> all = new HashMap<>();
     state.connectors().forEach(name -> all.put(name, state.rawConnectorConfig(name)));
     return all;
+  }
+
+  /** The connectors that were told to stop. */
+  Set<String> stopped() {
+    ClusterConfigState state = configurations.snapshot();
+    return state.connectors().stream()
+        .filter(name -> state.targetState(name) == TargetState.STOPPED)
+        .collect(Collectors.toSet());
   }
 
   /** How a connector and its tasks stand; empty where nobody has reported yet. */
@@ -191,6 +203,15 @@ final class ConnectWorker implements AutoCloseable {
           put.connector(), put.configuration(), true, (error, result) -> done.accept(error));
     } else if (step instanceof ConnectorPlanner.Delete delete) {
       herder.deleteConnectorConfig(delete.connector(), (error, result) -> done.accept(error));
+    } else if (step instanceof ConnectorPlanner.SetStopped set && set.stopped()) {
+      herder.stopConnector(set.connector(), (error, result) -> done.accept(error));
+    } else if (step instanceof ConnectorPlanner.SetStopped) {
+      try {
+        herder.resumeConnector(step.connector());
+        done.accept(null);
+      } catch (KafkaException e) {
+        done.accept(e);
+      }
     } else {
       herder.restartFailed(step.connector(), done);
     }

@@ -3,6 +3,7 @@ package io.byssus.replayer.connect;
 import io.byssus.clustermap.Backoff;
 import io.byssus.replayer.connect.ConnectorPlanner.Put;
 import io.byssus.replayer.connect.ConnectorPlanner.Restart;
+import io.byssus.replayer.connect.ConnectorPlanner.SetStopped;
 import io.byssus.replayer.connect.ConnectorPlanner.Step;
 import io.byssus.runtime.secrets.Secrets;
 import io.micrometer.core.instrument.Counter;
@@ -44,13 +45,14 @@ final class ConnectorKeeper {
     private long notBefore;
     private long calmSince;
     private String refusal = "";
-    private Map<String, String> configuration = Map.of();
+    private Step lastChange;
   }
 
   /** Begins the steps that are due; returns at once. */
   void keep(ConnectWorker worker, WantedConnectors wanted) {
     Map<String, Map<String, String>> present = worker.connectors();
-    for (Step step : ConnectorPlanner.plan(wanted, present, worker.failed(present.keySet()))) {
+    for (Step step :
+        ConnectorPlanner.plan(wanted, present, worker.failed(present.keySet()), worker.stopped())) {
       Upkeep upkeep = connectors.computeIfAbsent(step.connector(), name -> upkeep());
       if (begins(step, upkeep)) {
         begin(worker, step, upkeep);
@@ -79,11 +81,11 @@ final class ConnectorKeeper {
   private boolean begins(Step step, Upkeep upkeep) {
     synchronized (upkeep) {
       upkeep.calmSince = nanoTime.getAsLong();
-      // A new configuration may be the fix, so it does not wait for the pause after the failures.
+      // A user's change may be the fix, so it does not wait for the pause after the failures.
       if (!upkeep.underWay
-          && step instanceof Put put
-          && !put.configuration().equals(upkeep.configuration)) {
-        upkeep.configuration = put.configuration();
+          && (step instanceof Put || step instanceof SetStopped)
+          && !step.equals(upkeep.lastChange)) {
+        upkeep.lastChange = step;
         upkeep.notBefore = upkeep.calmSince;
         upkeep.pauses.reset();
       }

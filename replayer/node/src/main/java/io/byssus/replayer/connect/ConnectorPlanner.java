@@ -22,6 +22,9 @@ final class ConnectorPlanner {
   /** Deletes a connector. */
   record Delete(String connector) implements Step {}
 
+  /** Stops a connector and its tasks, or lets them run again. */
+  record SetStopped(String connector, boolean stopped) implements Step {}
+
   /** Restarts what has failed of a connector. */
   record Restart(String connector) implements Step {}
 
@@ -31,9 +34,13 @@ final class ConnectorPlanner {
    *
    * @param present the configurations of the connectors that there are
    * @param failed those that failed, or a task of theirs
+   * @param stopped those that were told to stop
    */
   static List<Step> plan(
-      WantedConnectors wanted, Map<String, Map<String, String>> present, Set<String> failed) {
+      WantedConnectors wanted,
+      Map<String, Map<String, String>> present,
+      Set<String> failed,
+      Set<String> stopped) {
     List<Step> steps = new ArrayList<>();
     wanted
         .running()
@@ -49,14 +56,22 @@ final class ConnectorPlanner {
                       Map<String, String> named = named(inGroup, configuration);
                       if (!named.equals(present.get(inGroup))) {
                         steps.add(new Put(inGroup, named));
+                      } else if (stopped.contains(inGroup)) {
+                        steps.add(new SetStopped(inGroup, false));
                       } else if (failed.contains(inGroup)) {
                         steps.add(new Restart(inGroup));
                       }
                     }));
     for (String connector : present.keySet()) {
       ConnectorName.parse(connector)
-          .filter(name -> toGo(name, wanted) || isSecond(name, connector, present.keySet()))
-          .ifPresent(name -> steps.add(new Delete(connector)));
+          .ifPresent(
+              name -> {
+                if (toGo(name, wanted) || isSecond(name, connector, present.keySet())) {
+                  steps.add(new Delete(connector));
+                } else if (wanted.paused().contains(name.owner()) && !stopped.contains(connector)) {
+                  steps.add(new SetStopped(connector, true));
+                }
+              });
     }
     return steps;
   }

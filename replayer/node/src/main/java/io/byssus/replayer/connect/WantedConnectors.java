@@ -11,6 +11,7 @@ import java.util.Set;
  * @param live the owners whose connectors are to stay, whether they run here or not
  * @param removing the owners whose connectors are to go
  * @param frozen the owners whose connectors must not start; they keep their offsets
+ * @param paused the owners whose connectors are to stop; they keep their offsets
  * @param newest the highest generation that is known: higher ones are news that has not come yet
  */
 public record WantedConnectors(
@@ -18,10 +19,11 @@ public record WantedConnectors(
     Set<String> live,
     Set<String> removing,
     Set<String> frozen,
+    Set<String> paused,
     int newest) {
   /** Nothing is known yet. */
   public static final WantedConnectors NONE =
-      new WantedConnectors(Map.of(), Set.of(), Set.of(), Set.of(), 0);
+      new WantedConnectors(Map.of(), Set.of(), Set.of(), Set.of(), Set.of(), 0);
 
   /** Copies what it is given. */
   public WantedConnectors {
@@ -29,11 +31,14 @@ public record WantedConnectors(
     live = Set.copyOf(live);
     removing = Set.copyOf(removing);
     frozen = Set.copyOf(frozen);
+    paused = Set.copyOf(paused);
   }
 
   /** Whether the connector with this name in the group must not start. */
-  boolean isFrozen(String inGroup) {
-    return ConnectorName.parse(inGroup).filter(name -> frozen.contains(name.owner())).isPresent();
+  boolean mustNotStart(String inGroup) {
+    return ConnectorName.parse(inGroup)
+        .filter(name -> frozen.contains(name.owner()) || paused.contains(name.owner()))
+        .isPresent();
   }
 
   /** Whether there is work for a worker: connectors to run, or to look for and delete. */

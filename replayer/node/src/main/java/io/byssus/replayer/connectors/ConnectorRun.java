@@ -1,8 +1,9 @@
 package io.byssus.replayer.connectors;
 
+import io.byssus.clustermap.health.PartStates;
 import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.ReplayerContext.ConnectorStatus;
-import io.byssus.proto.definitions.v1.PartStatus;
+import io.byssus.proto.definitions.v1.PartStatus.Role;
 import io.byssus.proto.internal.v1.GenerationReport;
 import java.util.HashMap;
 import java.util.Map;
@@ -33,8 +34,8 @@ final class ConnectorRun implements GenerationRun {
     GenerationReport.Builder report = GenerationReport.newBuilder().setReady(now.running());
     if (now.running() || !now.error().isEmpty()) {
       report.addParts(
-          PartStatus.newBuilder()
-              .setPart(NAME)
+          PartStates.running(NAME, Role.MAIN)
+              .setReason(now.reason())
               .setRunning(now.running())
               .setError(now.error())
               .setProgress(now.nodeId().isEmpty() ? "" : "on " + now.nodeId()));

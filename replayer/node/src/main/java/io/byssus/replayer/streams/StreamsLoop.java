@@ -1,6 +1,10 @@
 package io.byssus.replayer.streams;
 
+import io.byssus.clustermap.health.PartStates;
 import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.proto.definitions.v1.PartStatus;
+import io.byssus.proto.definitions.v1.PartStatus.Reason;
+import io.byssus.proto.definitions.v1.PartStatus.Role;
 import io.byssus.runtime.PollInterval;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.kafka.Topics;
@@ -28,6 +32,12 @@ public final class StreamsLoop implements AutoCloseable {
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration STALL_TIMEOUT = Duration.ofMinutes(2);
 
+  /** The problem of a part before its first start. */
+  public static final String NOT_STARTED = "it has not started yet";
+
+  /** A replaced thread can run again at once, so a failure is kept for a heartbeat to report. */
+  private static final Duration MIN_FAILURE_TIME = Duration.ofMillis(1_500);
+
   private final String name;
   private final Application application;
   private final ReplayerContext context;
@@ -35,7 +45,9 @@ public final class StreamsLoop implements AutoCloseable {
   private final Duration stallTimeout;
   private final ServiceLoop loop;
   private final LongAdder restored = new LongAdder();
-  private volatile String problem = "it has not started yet";
+  private volatile String problem = NOT_STARTED;
+
+  private volatile long failedUntil = System.nanoTime();
 
   /** A family's application. Only the loop's thread calls it. */
   public interface Application {
@@ -100,6 +112,13 @@ public final class StreamsLoop implements AutoCloseable {
     return problem;
   }
 
+  /** The status of a part whose error is {@code problem}, which may be this loop's. */
+  public static PartStatus.Builder part(String name, Role role, String problem) {
+    PartStatus.Builder part =
+        PartStates.running(name, role).setRunning(problem.isEmpty()).setError(problem);
+    return problem.equals(NOT_STARTED) ? part.setReason(Reason.NOT_STARTED) : part;
+  }
+
   /** The number of changelog records read because this process had no copy of the state. */
   public long restored() {
     return restored.sum();
@@ -135,7 +154,7 @@ public final class StreamsLoop implements AutoCloseable {
       do {
         running = streams.state() == KafkaStreams.State.RUNNING;
         if (running) {
-          if (!problem.isEmpty()) {
+          if (!problem.isEmpty() && System.nanoTime() - failedUntil >= 0) {
             problem = "";
             context.reportChanged().run();
           }
@@ -186,6 +205,7 @@ public final class StreamsLoop implements AutoCloseable {
     while (cause.getCause() != null && cause instanceof KafkaException) {
       cause = cause.getCause();
     }
+    failedUntil = System.nanoTime() + MIN_FAILURE_TIME.toNanos();
     problem = String.valueOf(cause.getMessage());
     log.warn("A Kafka Streams thread of {} failed", name, failure);
     return cause instanceof MissingSourceTopicException

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.byssus.replayer.connect.ConnectorPlanner.Delete;
 import io.byssus.replayer.connect.ConnectorPlanner.Put;
 import io.byssus.replayer.connect.ConnectorPlanner.Restart;
+import io.byssus.replayer.connect.ConnectorPlanner.SetStopped;
 import io.byssus.replayer.connect.ConnectorPlanner.Step;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +18,7 @@ class ConnectorPlannerTest {
 
   private static WantedConnectors wanted(
       Map<String, Map<String, Map<String, String>>> running, Set<String> live, Set<String> gone) {
-    return new WantedConnectors(running, live, gone, Set.of(), 9);
+    return new WantedConnectors(running, live, gone, Set.of(), Set.of(), 9);
   }
 
   private static Map<String, String> named(String name, Map<String, String> configuration) {
@@ -26,7 +27,7 @@ class ConnectorPlannerTest {
 
   private static List<Step> plan(
       WantedConnectors wanted, Map<String, Map<String, String>> present, String... failed) {
-    return ConnectorPlanner.plan(wanted, present, Set.of(failed));
+    return ConnectorPlanner.plan(wanted, present, Set.of(failed), Set.of());
   }
 
   @Test
@@ -36,6 +37,22 @@ class ConnectorPlannerTest {
     assertEquals(List.of(put), plan(wanted, Map.of()));
     assertEquals(List.of(put), plan(wanted, Map.of("7.x", named("7.x", OLD)), "7.x"));
     assertEquals(List.of(), plan(wanted, Map.of("7.x", named("7.x", NEW))));
+  }
+
+  @Test
+  void aPausedConnectorIsStoppedAndLaterResumed() {
+    var paused = new WantedConnectors(Map.of(), Set.of("7"), Set.of(), Set.of(), Set.of("7"), 9);
+    Map<String, Map<String, String>> present = Map.of("7.x", named("7.x", NEW));
+    Set<String> stopped = Set.of("7.x");
+    assertEquals(List.of(new SetStopped("7.x", true)), plan(paused, present, "7.x"));
+    assertEquals(List.of(), ConnectorPlanner.plan(paused, present, Set.of(), stopped));
+    assertEquals(
+        List.of(new SetStopped("7.x", false)),
+        ConnectorPlanner.plan(
+            wanted(Map.of("7", Map.of("x", NEW)), Set.of("7"), Set.of()),
+            present,
+            Set.of(),
+            stopped));
   }
 
   @Test

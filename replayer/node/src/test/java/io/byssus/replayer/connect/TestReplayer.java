@@ -68,7 +68,8 @@ final class TestReplayer implements AutoCloseable {
       Map<String, Map<String, Map<String, String>>> connectors, Set<String> removing, int newest) {
     connect.want(
         settings,
-        new WantedConnectors(connectors, connectors.keySet(), removing, Set.of(), newest));
+        new WantedConnectors(
+            connectors, connectors.keySet(), removing, Set.of(), Set.of(), newest));
   }
 
   /** Like {@link #want}, with a frozen owner. */
@@ -77,7 +78,8 @@ final class TestReplayer implements AutoCloseable {
     Set<String> live = new HashSet<>(connectors.keySet());
     live.add(frozen);
     connect.want(
-        settings, new WantedConnectors(connectors, live, Set.of(), Set.of(frozen), newest));
+        settings,
+        new WantedConnectors(connectors, live, Set.of(), Set.of(frozen), Set.of(), newest));
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.proto.definitions.v1.PartStatus;
+import io.byssus.proto.definitions.v1.PartStatus.Role;
 import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.replayer.OffsetBackup;
 import io.byssus.replayer.streams.BackupClients;
@@ -343,9 +344,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
   public GenerationReport report() {
     String problem = problem();
     PartStatus.Builder events =
-        PartStatus.newBuilder()
-            .setPart("events")
-            .setRunning(problem.isEmpty())
+        StreamsLoop.part("events", Role.INPUT, problem)
             .setError(problem.isEmpty() ? refusal : problem)
             .setProgress(progress)
             .setRecords(counts.all())

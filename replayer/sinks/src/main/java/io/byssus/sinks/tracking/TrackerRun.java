@@ -2,6 +2,7 @@ package io.byssus.sinks.tracking;
 
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.proto.definitions.v1.PartStatus;
+import io.byssus.proto.definitions.v1.PartStatus.Role;
 import io.byssus.replayer.OffsetBackup;
 import io.byssus.replayer.streams.BackupClients;
 import io.byssus.replayer.streams.RecordGate;
@@ -83,11 +84,7 @@ public final class TrackerRun implements StreamsLoop.Application, AutoCloseable 
 
   /** The application's state, as a part with a name. */
   public PartStatus status(String part) {
-    String problem = loop.problem();
-    return PartStatus.newBuilder()
-        .setPart(part)
-        .setRunning(problem.isEmpty())
-        .setError(problem)
+    return StreamsLoop.part(part, Role.AUXILIARY, loop.problem())
         .setLagRecords(lag)
         .addAllWarnings(backup.warnings())
         .build();

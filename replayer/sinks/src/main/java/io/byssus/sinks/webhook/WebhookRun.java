@@ -1,10 +1,13 @@
 package io.byssus.sinks.webhook;
 
+import io.byssus.clustermap.health.PartStates;
 import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.definitions.v1.PartStatus;
+import io.byssus.proto.definitions.v1.PartStatus.Reason;
+import io.byssus.proto.definitions.v1.PartStatus.Role;
 import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.replayer.OffsetBackup;
 import io.byssus.runtime.ServiceLoop;
@@ -340,8 +343,7 @@ public final class WebhookRun implements GenerationRun {
             .findFirst()
             .orElse("");
     PartStatus.Builder part =
-        PartStatus.newBuilder()
-            .setPart("webhook " + spec.address())
+        PartStates.running("webhook " + spec.address(), Role.SHARE)
             .setRunning(problem.isEmpty())
             .setError(problem)
             .setRecords(meters.accepted())
@@ -349,6 +351,7 @@ public final class WebhookRun implements GenerationRun {
             .setProgress(progress);
     if (problem.isEmpty()) {
       part.setError(ReceiverProblem.of(status()));
+      part.setReason(part.getError().isEmpty() ? Reason.REASON_UNSPECIFIED : Reason.TARGET_FAILING);
     }
     if (!format.problem().isEmpty()) {
       part.addWarnings("a field of 'body' was null, because it failed: " + format.problem());

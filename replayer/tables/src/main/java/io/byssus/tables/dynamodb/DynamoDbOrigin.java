@@ -112,6 +112,12 @@ public record DynamoDbOrigin(
   }
 
   @Override
+  public String retention() {
+    return "DynamoDB retains a stream for 24 hours, so resume before then; otherwise capture takes"
+        + " a new snapshot, and the changes in between are skipped";
+  }
+
+  @Override
   public Endpoint describe() {
     return Endpoints.of(DATABASE, endpoint.orElse(region));
   }

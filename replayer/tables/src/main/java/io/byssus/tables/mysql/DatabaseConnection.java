@@ -121,6 +121,13 @@ public record DatabaseConnection(
   }
 
   @Override
+  public String retention() {
+    return "the database must retain its binary log until the source resumes"
+        + " (binlog_expire_logs_seconds); otherwise capture takes a new snapshot, and the"
+        + " changes in between are skipped";
+  }
+
+  @Override
   public Endpoint describe() {
     return Endpoints.of(engine.name().toLowerCase(Locale.ROOT), address.toString());
   }

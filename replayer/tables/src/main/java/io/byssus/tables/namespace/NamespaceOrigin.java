@@ -67,6 +67,12 @@ public record NamespaceOrigin(String name) implements Origin {
   }
 
   @Override
+  public String retention() {
+    return "resume within the namespace's change retention; otherwise capture takes a new"
+        + " snapshot, and the changes in between are skipped";
+  }
+
+  @Override
   public Endpoint describe() {
     return Endpoints.of("namespace", name);
   }

@@ -24,6 +24,9 @@ public interface Origin {
    */
   Catalog catalog(UnaryOperator<String> secrets) throws IOException;
 
+  /** What the system must retain while its change source is paused, as a sentence. */
+  String retention();
+
   /** See {@link io.byssus.definitions.DefinitionKind#connection}. */
   default Optional<ConnectionSettings> connection() {
     return Optional.empty();

@@ -125,6 +125,13 @@ public record PostgresOrigin(
   }
 
   @Override
+  public String retention() {
+    return "the replication slot makes PostgreSQL retain its write-ahead log until the source"
+        + " resumes, so watch the server's disk. If the log exceeds max_slot_wal_keep_size,"
+        + " capture takes a new snapshot, and the changes in between are skipped";
+  }
+
+  @Override
   public Endpoint describe() {
     return Endpoints.of("postgresql", address + "/" + database);
   }

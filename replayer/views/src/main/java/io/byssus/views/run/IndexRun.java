@@ -3,6 +3,7 @@ package io.byssus.views.run;
 import io.byssus.clustermap.Threads;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.proto.definitions.v1.PartStatus;
+import io.byssus.proto.definitions.v1.PartStatus.Role;
 import io.byssus.replayer.OffsetBackup;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.sinks.ResultSink;
@@ -70,6 +71,7 @@ final class IndexRun implements AutoCloseable {
             part ->
                 part.toBuilder()
                     .setPart("indexes")
+                    .setRole(Role.AUXILIARY)
                     .addAllWarnings(plan.collationWarnings())
                     .addAllWarnings(warnings)
                     .build())

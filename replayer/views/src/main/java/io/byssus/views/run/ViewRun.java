@@ -7,7 +7,9 @@ import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.definitions.v1.PartStatus;
+import io.byssus.proto.definitions.v1.PartStatus.Role;
 import io.byssus.proto.internal.v1.GenerationReport;
+import io.byssus.replayer.streams.StreamsLoop;
 import io.byssus.replayer.streams.StreamsRemoval;
 import io.byssus.runtime.Meters;
 import io.byssus.runtime.PollInterval;
@@ -68,7 +70,7 @@ public final class ViewRun implements GenerationRun {
   private final ViewLag lag;
   private final ViewProblems problems;
   private final ServiceLoop loop;
-  private volatile String problem = "the view has not started yet";
+  private volatile String problem = StreamsLoop.NOT_STARTED;
   private volatile Optional<ViewTasks> tasks = Optional.empty();
   private volatile boolean refused;
 
@@ -160,11 +162,7 @@ public final class ViewRun implements GenerationRun {
   @Override
   public GenerationReport report() {
     PartStatus.Builder documents =
-        PartStatus.newBuilder()
-            .setPart("documents")
-            .setRunning(problem.isEmpty())
-            .setError(problem)
-            .setRefused(refused);
+        StreamsLoop.part("documents", Role.INPUT, problem).setRefused(refused);
     lag.report(documents);
     List<String> derived =
         spec.tables().filter(ViewTable::isDerived).map(ViewTable::table).distinct().toList();

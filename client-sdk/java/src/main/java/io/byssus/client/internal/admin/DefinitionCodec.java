@@ -7,6 +7,7 @@ import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.client.definitions.GenerationInput;
 import io.byssus.client.definitions.GenerationState;
 import io.byssus.client.definitions.PartDescription;
+import io.byssus.clustermap.health.ReleasedParts;
 import io.byssus.proto.definitions.v1.Definition;
 import io.byssus.proto.definitions.v1.Endpoint;
 import io.byssus.proto.definitions.v1.Generation;
@@ -46,10 +47,19 @@ public final class DefinitionCodec {
     return new DefinitionDescription(
         definition.getKind(),
         definition.getName(),
-        definition.getGenerationsList().stream().map(DefinitionCodec::generation).toList(),
+        definition.getGenerationsList().stream()
+            .map(each -> generation(definition.getKind(), each))
+            .toList(),
         endpoints(definition.getReadsList()),
         endpoints(definition.getWritesList()),
-        Optional.of(definition.getTable()).filter(table -> !table.isEmpty()));
+        Optional.of(definition.getTable()).filter(table -> !table.isEmpty()),
+        Optional.of(definition.getPause())
+            .filter(any -> definition.hasPause())
+            .map(
+                pause ->
+                    new DefinitionDescription.Pause(
+                        Instant.ofEpochMilli(pause.getSinceMs()),
+                        Optional.of(pause.getAuthor()).filter(author -> !author.isEmpty()))));
   }
 
   private static List<DefinitionDescription.Endpoint> endpoints(List<Endpoint> endpoints) {
@@ -61,7 +71,7 @@ public final class DefinitionCodec {
         .toList();
   }
 
-  private static GenerationDescription generation(Generation generation) {
+  private static GenerationDescription generation(String kind, Generation generation) {
     List<GenerationInput> inputs =
         generation.getInputsList().stream()
             .map(each -> new GenerationInput(each.getKind(), each.getName(), each.getGeneration()))
@@ -76,7 +86,9 @@ public final class DefinitionCodec {
             .map(Instant::ofEpochMilli),
         inputs,
         generation.getNamespacesMap(),
-        generation.getStatusList().stream().flatMap(DefinitionCodec::parts).toList(),
+        generation.getStatusList().stream()
+            .flatMap(status -> parts(ReleasedParts.typed(kind, status)))
+            .toList(),
         generation.getFrozen(),
         Optional.of(generation.getAuthor()).filter(author -> !author.isEmpty()),
         generation.getProblemsList().stream()
@@ -121,6 +133,9 @@ public final class DefinitionCodec {
         part.getRefused(),
         part.hasRecordsPerSecond()
             ? OptionalDouble.of(part.getRecordsPerSecond())
-            : OptionalDouble.empty());
+            : OptionalDouble.empty(),
+        part.getRole().name(),
+        part.getState().name(),
+        part.getReasonValue() == 0 ? "" : part.getReason().name());
   }
 }
