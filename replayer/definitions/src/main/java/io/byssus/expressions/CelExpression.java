@@ -32,7 +32,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * An expression in CEL, such as {@code event.response == 200}, with CEL's string and optional
@@ -174,9 +173,16 @@ public final class CelExpression {
     return rewritten(new Options(condition, false, true, part -> ValueType.UNKNOWN));
   }
 
-  /** As {@link #overColumns(boolean)}, but integers are divided as in this expression. */
-  public CelExpression overColumnsOfEvents(boolean condition) {
-    return rewritten(new Options(condition, true, true, part -> ValueType.TEXT));
+  /** As {@link #overColumns(boolean)}, for a view whose columns have types. */
+  public CelExpression overTypedColumns(boolean condition, Map<String, ValueType> variables) {
+    var types = new TypeInference(syntax, variables, true);
+    return rewritten(new Options(condition, false, false, types::orText));
+  }
+
+  /** As {@link #overTypedColumns}, but integers are divided as in this expression. */
+  public CelExpression overColumnsOfEvents(boolean condition, Map<String, ValueType> variables) {
+    return rewritten(
+        new Options(condition, true, true, new TypeInference(syntax, variables, false)::orText));
   }
 
   private CelExpression rewritten(Options options) {
@@ -218,7 +224,7 @@ public final class CelExpression {
   }
 
   /** Empty unless the expression only selects fields of a variable. */
-  private static List<String> path(CelExpr expression) {
+  static List<String> path(CelExpr expression) {
     Deque<String> names = new ArrayDeque<>();
     CelExpr at = expression;
     for (; at.getKind() == Kind.SELECT && !at.select().testOnly(); at = at.select().operand()) {
@@ -266,25 +272,6 @@ public final class CelExpression {
     }
     read.removeAll(tested);
     return read;
-  }
-
-  /** The string literals that it compares a variable with, by ==, != or in. */
-  public List<String> literalsComparedWith(String variable) {
-    List<CelExpr> nodes =
-        CelNavigableExpr.fromExpr(syntax.getExpr()).allNodes().map(CelNavigableExpr::expr).toList();
-    if (nodes.stream().anyMatch(node -> node.comprehensionOrDefault().iterVar().equals(variable))) {
-      // The name can mean the loop's variable.
-      return List.of();
-    }
-    return nodes.stream()
-        .map(CelExpr::callOrDefault)
-        .filter(call -> List.of("_==_", "_!=_", "@in").contains(call.function()))
-        .filter(call -> call.args().stream().anyMatch(one -> path(one).equals(List.of(variable))))
-        .flatMap(call -> call.args().stream())
-        .flatMap(one -> Stream.concat(Stream.of(one), one.listOrDefault().elements().stream()))
-        .flatMap(one -> FieldCheck.text(one).stream())
-        .distinct()
-        .toList();
   }
 
   /**

@@ -119,8 +119,8 @@ final class ColumnOverloads {
     ORDERINGS.forEach(
         (function, test) -> bind(cel, COLUMN + function, (a, b) -> test.test(compare(a, b))));
     DIVISIONS.forEach((overload, operator) -> bind(cel, COLUMN + overload, operator::apply));
+    cel.addFunctionBindings(TypedConversions.BINDINGS);
     Class<Object> any = Object.class;
-
     Class<QuotedNumber> quoted = QuotedNumber.class;
     return cel.addFunctionBindings(
         CelFunctionBinding.from(COLUMN + "any_equals", any, any, ColumnValues::equal),
@@ -252,7 +252,10 @@ final class ColumnOverloads {
       }
       default -> {}
     }
-    return copy.build();
+    CelExpr visited = copy.build();
+    return TypedConversions.ofResult(node, options.types())
+        .map(to -> wrap(visited, to))
+        .orElse(visited);
   }
 
   private CelCall call(CelExpr node) {
@@ -270,7 +273,9 @@ final class ColumnOverloads {
 
   private CelExpr operand(CelCall call, List<String> overloads, int index, CelExpr operand) {
     CelExpr visited = visit(operand);
-    if (infers(call) && options.types().apply(operand).equals(ValueType.UNKNOWN)) {
+    if (TypedConversions.comparesTimes(call, options.types())) {
+      return wrap(visited, TypedConversions.TIME);
+    } else if (infers(call) && options.types().apply(operand).equals(ValueType.UNKNOWN)) {
       return wrap(visited, INFERRED);
     }
     return conversion(call, overloads, index).map(to -> convert(visited, to)).orElse(visited);

@@ -6,6 +6,7 @@ import dev.cel.common.ast.CelExpr;
 import dev.cel.common.ast.CelExpr.CelCall;
 import dev.cel.common.ast.CelExpr.CelComprehension;
 import dev.cel.common.ast.CelExpr.ExprKind;
+import dev.cel.common.navigation.CelNavigableAst;
 import dev.cel.common.types.SimpleType;
 import io.byssus.expressions.ValueType.Kind;
 import io.byssus.expressions.ValueType.ListOf;
@@ -50,6 +51,20 @@ public final class TypeInference {
 
   ValueType of(CelExpr part) {
     return types.getOrDefault(part.id(), ValueType.UNKNOWN);
+  }
+
+  /** As {@link #of(CelExpr)}, for expressions in which a string without a type is text. */
+  ValueType orText(CelExpr part) {
+    return of(part).equals(ValueType.UNKNOWN) ? ValueType.TEXT : of(part);
+  }
+
+  /** Whether an expression chooses among values, whose JSON can then have different forms. */
+  public static boolean hasChoice(CelExpression expression) {
+    return CelNavigableAst.fromAst(expression.syntax())
+        .getRoot()
+        .allNodes()
+        .anyMatch(
+            node -> TypedConversions.CHOICES.contains(node.expr().callOrDefault().function()));
   }
 
   private ValueType visit(CelExpr node, Map<String, ValueType> scope) {
@@ -117,8 +132,8 @@ public final class TypeInference {
     return switch (call.function()) {
       case "_[_]", "_[?_]", "_?._" ->
           FieldCheck.text(operands.get(1)).map(first::field).orElse(first.item());
-      case "_?_:_" -> common(operands.subList(1, 3));
-      case "or", "orValue" -> common(operands);
+      case "_?_:_" -> choice(node, operands.subList(1, 3));
+      case "or", "orValue" -> choice(node, operands);
       case "dyn",
           "value",
           "optional.of",
@@ -136,6 +151,15 @@ public final class TypeInference {
       }
       default -> declared(node);
     };
+  }
+
+  /** A choice among literals and integers stays exact beside a decimal. */
+  private ValueType choice(CelExpr node, List<CelExpr> alternatives) {
+    if (common(alternatives).kind() == Kind.FLOAT
+        && alternatives.stream().noneMatch(this::isApproximate)) {
+      literals.add(node.id());
+    }
+    return common(alternatives);
   }
 
   private ValueType arithmetic(CelExpr node, CelExpr left, CelExpr right) {

@@ -264,6 +264,8 @@ public sealed interface ValueType {
     Set<Kind> both = EnumSet.of(a.kind(), b.kind());
     if (Set.of(Kind.INTEGER, Kind.DECIMAL).containsAll(both)) {
       return DECIMAL;
+    } else if (both.equals(Set.of(Kind.INTEGER, Kind.FLOAT))) {
+      return FLOAT;
     } else if (both.equals(Set.of(Kind.TEXT, Kind.CASELESS_TEXT))) {
       return new Scalar(Kind.CASELESS_TEXT);
     }

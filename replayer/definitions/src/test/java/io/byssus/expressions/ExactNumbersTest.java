@@ -136,14 +136,16 @@ joined.exists(j, j.total + 0.1 == 0.3); true
         (List<?>) new ValueType.ListOf(type).convert(JsonValues.readExact(rows).get("all"));
     var plain = new CelExpression(text, List.of("event", "joined"));
     var evaluation =
-        new LongListExpression(plain, "joined", part -> part.overColumnsOfEvents(false))
+        new LongListExpression(plain, "joined", part -> part.overColumnsOfEvents(false, Map.of()))
             .start(Map.of());
     while (!evaluation.isDone()) {
       joined.forEach(item -> evaluation.add(() -> item, 1));
       evaluation.endPass();
     }
     assertEquals(
-        json, outcome(() -> plain.overColumnsOfEvents(false).evaluate(Map.of("joined", joined))));
+        json,
+        outcome(
+            () -> plain.overColumnsOfEvents(false, Map.of()).evaluate(Map.of("joined", joined))));
     assertEquals(json, outcome(() -> evaluation.result(CelExpression.newBudget())));
   }
 }

@@ -55,6 +55,14 @@ row.at < '2026-01-01T00:00:00.500Z'; boolean; true
 row.at >= '2026-01-01T00:00:00.500Z'; boolean; false
 row.at > '2026-01-01T00:00:00'; boolean; false
 row.at >= '2026'; boolean; true
+row.at == '2026-01-01'; boolean; true
+row.at < '2026-01-01 00:00:01'; boolean; true
+row.at > '2026-01-01T01:00:00+02:00'; boolean; true
+timestamp(row.at) < timestamp('2026-01-02T00:00:00Z'); boolean; true
+(row.id > 0 ? 5 : row.price) / 2; decimal; 2.5
+(row.id > 0 ? 3 : row.real) / 2; float; 1.5
+row.id > 0 ? 3 : row.real; float; 3
+(row.id > 0 ? 0.5 : 1.5) * row.price; decimal; "0.050"
 row.a; json; "10"
 row.m[row.id]; json; 1
 row.id in row.m; boolean; true

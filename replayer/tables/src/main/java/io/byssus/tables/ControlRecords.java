@@ -25,6 +25,9 @@ public final class ControlRecords {
    */
   public static final String SCHEMA_DIGEST = "schema_digest";
 
+  /** A field of a change whose row was read from the table, after a later commit had changed it. */
+  public static final String REREAD = "reread";
+
   static final String END_OF_SNAPSHOT = "end-of-snapshot";
   static final String TRUNCATED = "truncated";
   static final String WATERMARK = "watermark";
@@ -71,7 +74,15 @@ public final class ControlRecords {
     return json(END_OF_SNAPSHOT, begin, STALE_COLUMNS, columns, SCHEMA_DIGEST, schemaDigest);
   }
 
-  /** Key and value alike of {@link TableRecord.Truncated}. */
+  /** The value of {@link TableRecord.Truncated}, with the commit time unless that is 0. */
+  public static byte[] truncated(long commitMillis) {
+    return commitMillis == 0
+        ? truncated()
+        : ("{\"" + FIELD + "\":\"" + TRUNCATED + "\",\"source\":{\"ts_ms\":" + commitMillis + "}}")
+            .getBytes(StandardCharsets.UTF_8);
+  }
+
+  /** The key of {@link TableRecord.Truncated}. */
   public static byte[] truncated() {
     return json(TRUNCATED, -1, List.of());
   }

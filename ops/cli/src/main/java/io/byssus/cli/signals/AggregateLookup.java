@@ -31,6 +31,7 @@ final class AggregateLookup {
   private final boolean keepsVersions;
   private final ItemStore items;
   private final AtomicLong estimated = new AtomicLong();
+  private final AtomicLong incomplete = new AtomicLong();
   private final AtomicLong unmatched = new AtomicLong();
   private final AtomicLong keyless = new AtomicLong();
 
@@ -88,7 +89,9 @@ final class AggregateLookup {
     }
     for (int i = 0; i < results.size(); i++) {
       boolean unknown =
-          keepsVersions ? past.isInGap(timesMs.get(i)) : past.unversioned().isPresent();
+          past.isAfterStop(timesMs.get(i))
+              || (keepsVersions ? past.isInGap(timesMs.get(i)) : past.unversioned().isPresent());
+      incomplete.addAndGet(results.get(i).incomplete() ? 1 : 0);
       estimated.addAndGet(unknown || results.get(i).estimated() ? 1 : 0);
     }
     return results.stream().map(PastValues.Result::json).toList();
@@ -112,9 +115,17 @@ final class AggregateLookup {
     if (estimated.get() > 0) {
       lines.add(
           format(
-              "warning: %s: the values of %,d of %,d labels may include later changes of rows,"
-                  + " because %s",
+              "warning: %s: the values of %,d of %,d labels may include later changes of rows"
+                  + " or lack earlier ones, because %s",
               name, estimated.get(), labels, whyUnknown()));
+    }
+    if (incomplete.get() > 0) {
+      lines.add(
+          format(
+              "warning: %1$s: the values of %2$,d of %3$,d labels omit rows for which an 'of'"
+                  + " failed, as for versions from before a column was renamed. The aggregate's"
+                  + " dead letters have the errors",
+              name, incomplete.get(), labels));
     }
     return lines;
   }
@@ -139,7 +150,9 @@ final class AggregateLookup {
   }
 
   private String whyUnknown() {
-    if (spec.events().get(0).type().isEmpty()) {
+    if (past.stop().isPresent()) {
+      return past.stop().get().reason() + "; run the command again when it has caught up";
+    } else if (spec.events().get(0).type().isEmpty()) {
       return "its generation was created before cluster format 5 and keeps no earlier versions;"
           + " apply a changed definition to rebuild it";
     } else if (!keepsVersions && past.unversioned().isPresent()) {

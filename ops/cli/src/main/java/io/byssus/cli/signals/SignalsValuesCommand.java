@@ -8,6 +8,7 @@ import io.byssus.cli.core.Output;
 import io.byssus.cli.text.Table;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.Namespace;
+import io.byssus.client.definitions.DefinitionDescription;
 import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.client.signals.KeyValues;
 import io.byssus.definitions.yaml.Definitions;
@@ -112,10 +113,9 @@ final class SignalsValuesCommand extends ClientCommand {
 
   /** Reads the serving generation's own namespace, so that a switch cannot mix generations. */
   private AggregateLookup lookup(ByssusClient client, String name) {
+    DefinitionDescription definition = client.definitions().get(AggregateSpec.NAME, name);
     GenerationDescription serving =
-        client
-            .definitions()
-            .get(AggregateSpec.NAME, name)
+        definition
             .serving()
             .orElseThrow(
                 () ->
@@ -140,11 +140,7 @@ final class SignalsValuesCommand extends ClientCommand {
         spec,
         training.keyColumn(name),
         KnownPast.of(
-            serving,
-            input ->
-                client.definitions().get(input.kind(), input.name()).generations().stream()
-                    .filter(generation -> generation.number() == input.generation())
-                    .findFirst()),
+            definition, serving, input -> client.definitions().get(input.kind(), input.name())),
         new NamespaceItems(items));
   }
 }

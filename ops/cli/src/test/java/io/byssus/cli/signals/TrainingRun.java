@@ -39,7 +39,7 @@ final class TrainingRun implements ItemStore {
   static final Instant NOW = Instant.parse("2026-01-01T12:00:00Z");
 
   final AtomicInteger scans = new AtomicInteger();
-  KnownPast past = new KnownPast(0, List.of(), Optional.empty(), false);
+  KnownPast past = new KnownPast(0, List.of(), Optional.empty(), false, Optional.empty());
 
   private final Map<String, AggregateSpec> specs = new LinkedHashMap<>();
   private final Map<String, NavigableMap<String, byte[]>> items = new TreeMap<>();

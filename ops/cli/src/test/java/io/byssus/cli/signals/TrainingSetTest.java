@@ -122,18 +122,26 @@ final class TrainingSetTest {
     run.with("a", TABLE).item("7", snapshot).run(labels);
     assertUncertain(1, "unknown before their first snapshot");
 
-    run.past = new KnownPast(secondMs(25), List.of(), Optional.empty(), true);
+    run.past = new KnownPast(secondMs(25), List.of(), Optional.empty(), true, Optional.empty());
     run.run(labels);
     assertUncertain(2, "or before 2026-01-01T03:40:25Z");
 
     var gap = new SkippedChanges(secondMs(28), secondMs(31), "the log was purged");
-    run.past = new KnownPast(0, List.of(gap), Optional.empty(), true);
+    run.past = new KnownPast(0, List.of(gap), Optional.empty(), true, Optional.empty());
     run.run(labels);
     assertUncertain(2, "skipped between 2026-01-01T03:40:28Z and 2026-01-01T03:40:31Z");
 
-    run.past = new KnownPast(0, List.of(), Optional.of(new GenerationInput("Sink", "s", 1)), true);
+    run.past =
+        new KnownPast(
+            0, List.of(), Optional.of(new GenerationInput("Sink", "s", 1)), true, Optional.empty());
     run.with("a", SPEC).event("7", secondMs(1)).run(labels);
     assertUncertain(3, "the responses of Sink s");
+
+    var stop = new KnownPast.Stop(secondMs(25), "ChangeSource s is paused");
+    run.past = new KnownPast(0, List.of(), Optional.empty(), true, Optional.of(stop));
+    run.run(labels);
+    assertUncertain(1, "ChangeSource s is paused");
+    run.past = new KnownPast(0, List.of(), Optional.empty(), true, Optional.empty());
 
     AggregateSpec events =
         TrainingRun.spec("from: db, table: s.t, user: event.k, time: event.at, over: [1h]");

@@ -34,6 +34,12 @@ final class RandomValues {
       return a;
     } else if (a.family() == Family.TEXT) {
       return computed(a, b, a.cel() + " + " + b.cel(), database.concat(a.sql(), b.sql()));
+    } else if (a.family().isNumeric() && random.nextInt(3) == 0) {
+      return new Field(
+          "(%1$s == null ? dyn(7) : %1$s)".formatted(a.cel()),
+          "coalesce(" + a.sql() + ", 7)",
+          Field.computed(a.family()),
+          a.total());
     } else if (a.family() != Family.NUMBER) {
       return a;
     }
@@ -66,9 +72,11 @@ final class RandomValues {
     Field b = partner(a, fields);
     String operator = pick(List.of("<", ">=", "==", "!="));
     String sql = operator.replace("==", "=");
+    // PostgreSQL also compares the zones of times of day that are the same instant.
     boolean times =
-        a.type().equals(b.type())
-            && Set.of("time", "DATE", "DATETIME(6)", "TIMESTAMP(6)").contains(a.type().declared());
+        a.family() == Family.TIME
+            && a.type().equals(b.type())
+            && !Set.of("timetz", "computed").contains(a.type().declared());
     if (!a.family().isNumeric() && a.family() != Family.TEXT && !times) {
       return Optional.empty();
     } else if (a.family().isNumeric() && random.nextBoolean()) {

@@ -70,7 +70,7 @@ public final class ViewSeat {
             .orElseGet(() -> catalog.layout(yaml, ViewCatalog.FORMAT_OF_NUMBERS));
     var plan = new ViewPlan(spec, ViewLayout.fromJson(layout.toJson()));
     inputs = new ViewInputs(names, spec, plan, sources);
-    template = new DocumentTemplate(spec.document(), Optional.empty(), layout.hasNumbers());
+    template = new DocumentTemplate(spec, Optional.empty(), layout);
     builder = new DocumentBuilder(plan, store, template);
     pages = new PageFollower(plan, store, this::take, PAGE_SIZE);
     indexer = new RowIndexer(plan, store, this::take, PAGE_SIZE);

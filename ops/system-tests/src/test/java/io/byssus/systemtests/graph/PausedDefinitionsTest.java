@@ -108,7 +108,7 @@ final class PausedDefinitionsTest {
   private void pauseReaders() {
     READERS.forEach(name -> pause(name.get(0), name.get(1)));
     write(3);
-    await(() -> assertEquals(5, stored("counter")));
+    await(() -> assertEquals(5, stored("mirror-counter")));
     assertReadersHave(2);
     String health = client.status().health().findings().toString();
     assertTrue(health.contains("View pages has been paused since"), health);

@@ -132,6 +132,12 @@ final class ChangeOutput {
         eventFile == null ? position(0) : new BinlogPosition(eventFile, eventStart));
   }
 
+  void truncated(TableId table, String reason) throws InterruptedException {
+    enqueue(
+        newNotice(TableNotice.Kind.TRUNCATED, table, List.of(), reason)
+            .at(eventTime.toEpochMilli()));
+  }
+
   /** Reports that the rows of the current event are skipped. */
   void skipped(TableId table, String reason) throws InterruptedException {
     long from = eventTime.toEpochMilli();

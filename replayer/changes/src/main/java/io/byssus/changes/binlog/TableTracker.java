@@ -130,7 +130,7 @@ final class TableTracker {
     switch (statement.kind()) {
       case TRUNCATE -> {
         for (TableId id : captured(statement)) {
-          out.notice(Kind.TRUNCATED, id, statement.excerpt());
+          out.truncated(id, statement.excerpt());
         }
       }
       case DEFINE, DROP -> define(statement, end);

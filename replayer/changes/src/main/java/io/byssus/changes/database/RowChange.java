@@ -24,6 +24,7 @@ public final class RowChange extends SourceRecord {
   private final byte[] before;
   private final LogPosition position;
   private final long millis;
+  private boolean reread;
 
   /**
    * Creates a change.
@@ -52,6 +53,17 @@ public final class RowChange extends SourceRecord {
     this.before = before;
     this.position = position;
     this.millis = millis;
+  }
+
+  /** Sets whether the row was read after a later commit, and returns this change. */
+  public RowChange reread(boolean later) {
+    reread = later;
+    return this;
+  }
+
+  /** Whether the row can be that of a commit after {@link #millis}. */
+  public boolean isReread() {
+    return reread;
   }
 
   /** The row's table. */

@@ -38,6 +38,7 @@ public final class TableNotice extends SourceRecord {
   private final LogPosition position;
   private StaleColumns stale = StaleColumns.ALL;
   private SkippedChanges skipped;
+  private long millis;
 
   /**
    * Creates a notice.
@@ -76,6 +77,17 @@ public final class TableNotice extends SourceRecord {
   public TableNotice limitedTo(StaleColumns columns) {
     stale = columns;
     return this;
+  }
+
+  /** Sets the commit time of a truncation, and returns the notice. */
+  public TableNotice at(long commitMillis) {
+    millis = commitMillis;
+    return this;
+  }
+
+  /** See {@link #at}; 0 if it is unknown. */
+  public long millis() {
+    return millis;
   }
 
   /** What a {@code REDEFINED} notice makes stale. */

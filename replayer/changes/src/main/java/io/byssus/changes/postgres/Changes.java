@@ -25,10 +25,21 @@ final class Changes {
    * @param op null for a truncation
    * @param row null if the event lacks values
    * @param before null unless the replica identity is FULL
+   * @param later whether the row is that of a later transaction than the event's
    */
   @SuppressWarnings("ArrayRecordComponent")
   record Change(
-      Event event, TableDefinition table, Op op, List<String> key, Row row, byte[] before) {
+      Event event,
+      TableDefinition table,
+      Op op,
+      List<String> key,
+      Row row,
+      byte[] before,
+      boolean later) {
+    Change(Event event, TableDefinition table, Op op, List<String> key, Row row, byte[] before) {
+      this(event, table, op, key, row, before, false);
+    }
+
     long lsn() {
       return event.transaction().lsn();
     }
@@ -67,6 +78,7 @@ final class Changes {
     }
     TableDefinition table = tracker.captured(oid);
     if (table == null) {
+      tracker.dropped(event);
       return;
     }
     Format format = format(event.relation(), table, event.transaction().lsn() >= startLsn);

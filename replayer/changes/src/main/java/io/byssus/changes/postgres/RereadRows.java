@@ -84,9 +84,9 @@ final class RereadRows {
         ? List.of()
         : List.of(
             ("webhooks and subscribers have missed intermediate states of rows in %d of the tables"
-                 + " (%s), because the WAL omits unchanged large values and generated columns. To"
-                 + " capture every change, run ALTER TABLE ... REPLICA IDENTITY FULL, and list"
-                 + " generated columns in 'leaveOutColumns'")
+                    + " (%s), because the WAL omits unchanged large values and generated columns. To"
+                    + " capture every change, run ALTER TABLE ... REPLICA IDENTITY FULL, and list"
+                    + " generated columns in 'leaveOutColumns'")
                 .formatted(merged.size(), String.join(", ", Iterables.limit(merged, MAX_NAMED))));
   }
 
@@ -167,17 +167,25 @@ final class RereadRows {
       } else if (!replaced.add(key)) {
         merged.add(change.table().name().toString());
       } else if (current.containsKey(key)) {
-        completed.add(replace(change, current.get(key).row));
+        completed.add(replace(change, current.get(key)));
       }
     }
     noteAhead(session, last, current);
     return completed;
   }
 
-  private static Change replace(Change change, Row row) {
+  private static Change replace(Change change, Current current) {
+    Row row = current.row;
     Op written = change.op() == Op.CREATE ? Op.CREATE : Op.UPDATE;
     Op op = row.columns() == null ? Op.DELETE : written;
-    return new Change(change.event(), change.table(), op, change.key(), row, null);
+    return new Change(
+        change.event(),
+        change.table(),
+        op,
+        change.key(),
+        row,
+        null,
+        current.xid != change.event().transaction().xid());
   }
 
   private void noteAhead(Session session, Map<Key, Change> last, Map<Key, Current> current)

@@ -3,6 +3,7 @@ package io.byssus.changes.postgres;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.Lists;
 import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Sets;
 import io.byssus.changes.database.TableNotice;
 import io.byssus.changes.postgres.TableContent.Fingerprint;
 import io.byssus.tables.StaleColumns;
@@ -72,6 +73,10 @@ final class TableTracker {
   private final Queue<Skip> skips = new ArrayDeque<>();
   private final Map<TableName, String> reasons = new HashMap<>();
   private final Map<TableName, String> obstacles;
+
+  /** The tables that changed while capture was stopped, until their first skipped change. */
+  private final Set<TableName> unreported = new HashSet<>();
+
   private Observation pending;
 
   private boolean unsaved = true;
@@ -101,6 +106,8 @@ final class TableTracker {
             resume(table, version, stored.contents.get(key), hiding);
           }
         });
+    unreported.addAll(Sets.difference(versions.keySet(), byName.keySet()));
+    unreported.removeAll(obstacles.keySet());
     obstacles.forEach((name, obstacle) -> versions.put(name, Catalog.version(obstacle)));
   }
 
@@ -178,6 +185,16 @@ final class TableTracker {
   void skip(TableDefinition table, Pgoutput.Event event, String reason) {
     invalidate(table, reason);
     skips.add(new Skip(table.name(), event.transaction().millis(), reason));
+  }
+
+  /** Notes an event of a table that has no definition. */
+  void dropped(Pgoutput.Event event) {
+    TableName table = event.relation().name();
+    if (unreported.remove(table)) {
+      skips.add(
+          new Skip(
+              table, event.transaction().millis(), "it was altered while capture was stopped"));
+    }
   }
 
   /** The first skipped change of a table. */
@@ -343,7 +360,7 @@ final class TableTracker {
     reasons.clear();
     stale.clear();
     displaced.clear();
-
+    unreported.clear();
     newLabels.clear();
     pending = null;
     unsaved = true;

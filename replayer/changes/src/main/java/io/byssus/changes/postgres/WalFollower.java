@@ -182,20 +182,22 @@ final class WalFollower implements AutoCloseable {
       var kind =
           reread.isAnyAhead(change) ? TableNotice.Kind.REDEFINED : TableNotice.Kind.TRUNCATED;
       records.add(
-          new TableNotice(partition, offset.toMap(), kind, table, "it was truncated", position));
+          new TableNotice(partition, offset.toMap(), kind, table, "it was truncated", position)
+              .at(event.transaction().millis()));
       return 0;
     }
     long millis = event.transaction().millis();
     records.add(
         new RowChange(
-            partition,
-            offset.toMap(),
-            table,
-            change.op(),
-            change.row(),
-            change.before(),
-            position,
-            millis));
+                partition,
+                offset.toMap(),
+                table,
+                change.op(),
+                change.row(),
+                change.before(),
+                position,
+                millis)
+            .reread(change.later()));
     return change.row().columns() == null ? 0 : change.row().columns().length;
   }
 

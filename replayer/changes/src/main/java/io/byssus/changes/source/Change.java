@@ -27,8 +27,14 @@ record Change(String op, byte[] before, Row row, Source source, long millis) {
    *
    * @param millis when the change was made, according to the database
    * @param schemaDigest that of the snapshot that read the row; empty for a change from the log
+   * @param reread see {@link RowChange#isReread}
    */
-  record Source(TableName table, LogPosition position, long millis, String schemaDigest) {
+  record Source(
+      TableName table, LogPosition position, long millis, String schemaDigest, boolean reread) {
+    Source(TableName table, LogPosition position, long millis, String schemaDigest) {
+      this(table, position, millis, schemaDigest, false);
+    }
+
     Source(TableName table, LogPosition position, long millis) {
       this(table, position, millis, "");
     }
@@ -58,7 +64,8 @@ record Change(String op, byte[] before, Row row, Source source, long millis) {
           case READ -> "r";
         };
     String digest = change.op() == RowChange.Op.READ ? schemaDigest.get() : "";
-    var source = new Source(change.table(), change.position(), change.millis(), digest);
+    var source =
+        new Source(change.table(), change.position(), change.millis(), digest, change.isReread());
     return new Change(op, change.before(), change.row(), source, millis);
   }
 
@@ -79,6 +86,9 @@ record Change(String op, byte[] before, Row row, Source source, long millis) {
     if (source.snapshot()) {
       json.writeBytes(
           utf8(",\"" + ControlRecords.SCHEMA_DIGEST + "\":\"" + source.schemaDigest + "\""));
+    }
+    if (source.reread) {
+      json.writeBytes(utf8(",\"" + ControlRecords.REREAD + "\":true"));
     }
     json.writeBytes(utf8(",\"source\":"));
     json.writeBytes(origin);

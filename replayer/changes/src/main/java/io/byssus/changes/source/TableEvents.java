@@ -173,7 +173,7 @@ final class TableEvents {
     switch (notice.kind()) {
       case TRUNCATED -> {
         copies.outdated(table);
-        out.truncated(table, position, records);
+        out.truncated(table, notice.millis(), position, records);
       }
       case GONE -> {
         copies.outdated(table);

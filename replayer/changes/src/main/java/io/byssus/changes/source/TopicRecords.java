@@ -98,7 +98,7 @@ final class TopicRecords {
    */
   void gone(TableName table, Position position, List<SourceRecord> records) {
     if (topics.tables().contains(table)) {
-      truncated(table, position, records);
+      truncated(table, 0, position, records);
       var begin = Collections.nCopies(topics.partitions(), 0L);
       endOfSnapshot(table, begin, List.of(), "", position, records);
       topics.forget(table);
@@ -106,11 +106,12 @@ final class TopicRecords {
   }
 
   /** Adds to every partition that the table was emptied. */
-  void truncated(TableName table, Position position, List<SourceRecord> records) {
+  void truncated(
+      TableName table, long commitMillis, Position position, List<SourceRecord> records) {
     // A table that is left out must not get a topic: sinks would wait for its snapshot.
     if (topics.tables().contains(table)) {
-      byte[] truncated = ControlRecords.truncated();
-      records.addAll(everywhere(table, truncated, p -> truncated, position));
+      byte[] value = ControlRecords.truncated(commitMillis);
+      records.addAll(everywhere(table, ControlRecords.truncated(), p -> value, position));
     }
   }
 

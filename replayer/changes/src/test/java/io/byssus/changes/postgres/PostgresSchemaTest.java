@@ -90,6 +90,38 @@ class PostgresSchemaTest {
   }
 
   @Test
+  void changesOfATableThatWasAlteredDuringAStopAreReportedAsSkipped() throws Exception {
+    server.execute(
+        "CREATE SCHEMA stopped; SET search_path = stopped, public",
+        "CREATE TABLE written (id int PRIMARY KEY, n numeric(9,2), large text)",
+        "INSERT INTO written VALUES (1, 1, noise(1, 300))",
+        "CREATE TABLE idle (LIKE written INCLUDING ALL); CREATE TABLE kept (LIKE written INCLUDING"
+            + " ALL)",
+        "INSERT INTO kept TABLE written");
+    try (var mirrors = new Mirrors(server, "stopped.*").awaitReady()) {
+      mirrors.capture.stopTask();
+      server.execute(
+          "SET search_path = stopped",
+          "UPDATE written SET n = 2",
+          "ALTER TABLE written ALTER n TYPE numeric(12,3); ALTER TABLE idle ALTER n TYPE"
+              + " numeric(12,3)",
+          "UPDATE kept SET n = 2",
+          "UPDATE kept SET n = 3");
+      mirrors.awaitEqual(server, "stopped.written");
+      mirrors.awaitEqual(server, "stopped.kept");
+
+      List<String> gaps = mirrors.capture.gaps();
+      assertEquals(1, gaps.size(), gaps::toString);
+      assertTrue(gaps.get(0).contains("stopped.written was read again"), gaps::toString);
+      assertTrue(mirrors.records.toString().contains("\"reread\":true"));
+
+      server.execute("TRUNCATE stopped.kept");
+      mirrors.awaitEqual(server, "stopped.kept");
+      assertTrue(mirrors.records.toString().contains("\"truncated\",\"source\":{\"ts_ms\":1"));
+    }
+  }
+
+  @Test
   void theEndOfAMigrationNamesItsColumns() throws Exception {
     var masking =
         new ChangeSourceSpec(

@@ -325,7 +325,7 @@ final class CopyModel {
         }
       } else if (event.notice() == TableNotice.Kind.TRUNCATED) {
         copies.outdated(TABLE);
-        out.truncated(TABLE, position(), records);
+        out.truncated(TABLE, 0, position(), records);
       } else if (event.notice() == TableNotice.Kind.REDEFINED) {
         if (!omitted.contains(CopyRule.REDEFINITION_RESTARTS)) {
           copies.outdated(TABLE);

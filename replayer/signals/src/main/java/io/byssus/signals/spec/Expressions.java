@@ -1,6 +1,7 @@
 package io.byssus.signals.spec;
 
 import io.byssus.expressions.CelExpression;
+import io.byssus.expressions.ComparedLiterals;
 import io.byssus.runtime.config.Section;
 import java.util.List;
 import java.util.Optional;
@@ -65,8 +66,8 @@ final class Expressions {
       return;
     }
     for (String name :
-        new CelExpression(text, TableSource.ROW_VARIABLES)
-            .literalsComparedWith(CelExpression.SOURCE)) {
+        ComparedLiterals.of(
+            new CelExpression(text, TableSource.ROW_VARIABLES), CelExpression.SOURCE)) {
       if (!names.contains(name)) {
         spec.problem(key, "there is no source '" + name + "'; the sources are " + names);
       }

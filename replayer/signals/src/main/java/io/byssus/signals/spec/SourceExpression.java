@@ -56,7 +56,9 @@ public record SourceExpression(CelExpression compiled, ValueType type) {
       return new SourceExpression(expression, ValueType.UNKNOWN);
     }
     return new SourceExpression(
-        hasColumns(source) ? expression.overColumnsOfEvents(condition) : expression,
+        hasColumns(source)
+            ? expression.overColumnsOfEvents(condition, variables(source))
+            : expression,
         TypeInference.of(expression, variables(source), false));
   }
 

@@ -31,14 +31,14 @@ final class JoinedValue {
 
   JoinedValue(SignalSpec spec) {
     var plain = new CelExpression(spec.value(), List.of(CelExpression.EVENT, SignalSpec.JOINED));
+    Map<String, ValueType> types = SpecTypes.joinVariables(spec);
     UnaryOperator<CelExpression> rewrite =
         spec.sources().stream().anyMatch(SourceExpression::hasColumns)
-            ? part -> part.overColumnsOfEvents(false)
+            ? part -> part.overColumnsOfEvents(false, types)
             : UnaryOperator.identity();
     expression = rewrite.apply(plain);
     longList = new LongListExpression(plain, SignalSpec.JOINED, rewrite);
     exact = spec.events().get(0).type().isPresent();
-    Map<String, ValueType> types = SpecTypes.joinVariables(spec);
     eventType = types.get(CelExpression.EVENT);
     joinedType = types.get(SignalSpec.JOINED).item();
   }

@@ -135,7 +135,7 @@ abstract class ReadStep implements Processor<byte[], byte[], byte[], Outgoing> {
     }
     Envelope envelope = Envelope.read(record.value(), record.timestamp());
     // A database's clock can be ahead.
-    return new Commit(Math.min(envelope.timeMs(), record.timestamp()), envelope.snapshot());
+    return new Commit(Math.min(envelope.versionMs(), record.timestamp()), envelope.snapshot());
   }
 
   /** The headers of a record for the step that keeps the events of a key. */

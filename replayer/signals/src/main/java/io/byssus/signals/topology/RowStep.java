@@ -8,6 +8,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.byssus.replayer.streams.Timers;
 import io.byssus.signals.spec.TableSource;
 import io.byssus.signals.state.Environment;
+import io.byssus.sinks.tracking.Envelope;
 import io.byssus.sinks.tracking.RowProjection;
 import io.byssus.sinks.tracking.RowTracker;
 import io.byssus.sinks.tracking.TrackedChange;
@@ -88,6 +89,11 @@ final class RowStep implements Processor<byte[], byte[], byte[], byte[]>, RowPro
   public Optional<ByteString> output(TableRecord row, byte[] key, byte[] value) {
     updating = marksInsertions && UnsafeByteOperations.unsafeWrap(value).startsWith(UPDATE);
     return TableRow.json(row);
+  }
+
+  @Override
+  public long timeMs(Envelope envelope) {
+    return table.mode() == TableSource.Mode.VERSIONS ? envelope.versionMs() : envelope.timeMs();
   }
 
   @Override

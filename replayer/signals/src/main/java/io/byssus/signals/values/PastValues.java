@@ -18,6 +18,7 @@ public final class PastValues {
   private final Fold fold;
   private final long knownFromMs;
   private final BitSet estimated = new BitSet();
+  private final BitSet incomplete = new BitSet();
 
   /** The versions of each event, by the times of their commits. */
   private final NavigableMap<byte[], NavigableMap<Long, ItemVersion>> events =
@@ -36,8 +37,9 @@ public final class PastValues {
    *
    * @param json the values
    * @param estimated whether they may include later commits, or lack rows that were deleted later
+   * @param incomplete whether they lack an input that could not be computed from a version
    */
-  public record Result(String json, boolean estimated) {}
+  public record Result(String json, boolean estimated, boolean incomplete) {}
 
   private PastValues(AggregateSpec spec, Fold fold, long knownFromMs) {
     this.spec = spec;
@@ -67,7 +69,7 @@ public final class PastValues {
     }
     List<String> values = fold.finish();
     return IntStream.range(0, values.size())
-        .mapToObj(i -> new Result(values.get(i), past.estimated.get(i)))
+        .mapToObj(i -> new Result(values.get(i), past.estimated.get(i), past.incomplete.get(i)))
         .toList();
   }
 
@@ -97,6 +99,12 @@ public final class PastValues {
             spec.isOverTable() ? sinceMs : Math.min(sinceMs, version.timeMs() + spec.longestMs());
         estimated.set(first, Math.max(first, fold.firstAfter(lastMs)));
         sinceMs = ItemVersion.ALWAYS;
+      }
+      if (!version.inputs().problems().isEmpty()) {
+        int first = fold.firstAfter(Math.max(sinceMs, version.timeMs()));
+        long lastMs =
+            spec.isOverTable() ? untilMs : Math.min(untilMs, version.timeMs() + spec.longestMs());
+        incomplete.set(first, Math.max(first, fold.firstAfter(lastMs)));
       }
       fold.add(version.during(sinceMs, untilMs));
     }

@@ -17,6 +17,7 @@ import io.byssus.signals.spec.SpecTypes;
 import io.byssus.signals.state.PartitionState;
 import io.byssus.signals.values.PastValues;
 import io.byssus.tables.ComputedTime;
+import io.byssus.tables.ControlRecords;
 import io.byssus.tables.types.StoredTypes;
 import io.byssus.tables.types.TableType;
 import io.byssus.testkit.RandomRuns;
@@ -33,6 +34,8 @@ import org.apache.kafka.streams.test.TestRecord;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A training set over a table equals the live reads at its labels' times. The reads come from a
@@ -102,6 +105,10 @@ final class TrainingSetsDifferentialTest {
     ServedAggregate at(long timeMs) {
       trial.reach(timeMs);
       assertEquals(List.of(), trial.problems());
+      return results();
+    }
+
+    ServedAggregate results() {
       for (int table : List.of(0, 1)) {
         trial.changes(table).forEach(change -> served.apply(table, change.record()));
       }
@@ -197,7 +204,7 @@ final class TrainingSetsDifferentialTest {
     ServedAggregate served = past.at(Math.max(nowMs, capturedMs) + 1);
     for (String key : KEYS) {
       List<PastValues.Result> expected =
-          reads.get(key).stream().map(json -> new PastValues.Result(json, false)).toList();
+          reads.get(key).stream().map(json -> new PastValues.Result(json, false, false)).toList();
       List<PastValues.Result> actual = served.committedAt(key, timesMs, BEGIN_MS - 1);
       for (int i = 0; i < timesMs.size(); i++) {
         assertEquals(expected.get(i), actual.get(i), key + " at " + timesMs.get(i));
@@ -243,6 +250,54 @@ final class TrainingSetsDifferentialTest {
       assertEquals(
           List.of("2?", "2?", "2?"),
           fees(released.at(BEGIN_MS + 2_000).committedAt("a", timesMs, 0)));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {ROWS, BY_USER})
+  void aRowThatCaptureReadAfterALaterCommitCountsFromThatRead(String settings) {
+    try (var run = new Run(settings, true, folder, 5)) {
+      run.change("c", 1, row("a", "a", BEGIN_MS, 1), BEGIN_MS, 0);
+      var update = TableLog.change("u", 1, row("a", "a", BEGIN_MS, 9), BEGIN_MS + 100);
+      String reread =
+          new String(update.value(), UTF_8).replace(",\"source", ",\"reread\":true,\"source");
+      run.trial.add("input", TableLog.record(update.key(), reread.getBytes(UTF_8), BEGIN_MS + 900));
+
+      List<PastValues.Result> results =
+          run.at(BEGIN_MS + 2_000).committedAt("a", List.of(BEGIN_MS + 500, BEGIN_MS + 1_000), 0);
+      assertEquals(List.of("1", "9"), fees(results));
+    }
+  }
+
+  @Test
+  void aTruncationCountsFromItsCommit() {
+    try (var run = new Run(ROWS, true, folder, 5)) {
+      run.change("c", 1, row("a", "a", BEGIN_MS, 10), BEGIN_MS, 0);
+      byte[] truncated = ControlRecords.truncated(BEGIN_MS + 100);
+      run.trial.add(
+          "input", TableLog.record(ControlRecords.truncated(), truncated, BEGIN_MS + 900));
+      run.change("c", 1, row("a", "a", BEGIN_MS, 20), BEGIN_MS + 200, 700);
+
+      List<Long> timesMs = List.of(BEGIN_MS + 50, BEGIN_MS + 150, BEGIN_MS + 250);
+      assertEquals(
+          List.of("10", "0", "20"), fees(run.at(BEGIN_MS + 2_000).committedAt("a", timesMs, 0)));
+    }
+  }
+
+  @Test
+  void labelsAreMarkedIfAVersionLacksARenamedColumn() {
+    try (var run = new Run(ROWS, true, folder, 5)) {
+      run.change("c", 1, "{\"shelf\":\"a\",\"price\":1}", BEGIN_MS, 0);
+      run.change("u", 1, row("a", "a", BEGIN_MS, 1), BEGIN_MS + 100, 0);
+      run.trial.reach(BEGIN_MS + 1_000);
+      assertFalse(run.trial.problems().isEmpty());
+
+      List<Long> timesMs = List.of(BEGIN_MS - 50, BEGIN_MS + 50, BEGIN_MS + 150);
+      assertEquals(
+          List.of(false, true, false),
+          run.results().committedAt("a", timesMs, 0).stream()
+              .map(PastValues.Result::incomplete)
+              .toList());
     }
   }
 

@@ -16,6 +16,8 @@ import java.io.IOException;
  * @param logPosition increases with the commits of one SQL server; 0 if there is none
  * @param server the {@code server_id} of the server whose binlog has that position; 0 otherwise
  * @param logged whether the time is a commit's. A delete without the old row may be a snapshot's
+ * @param versionMs since when the row certainly has its content: the record's timestamp if capture
+ *     read it after a later commit, and otherwise {@code timeMs}
  */
 public record Envelope(
     boolean snapshot,
@@ -23,7 +25,8 @@ public record Envelope(
     String schemaDigest,
     long logPosition,
     long server,
-    boolean logged) {
+    boolean logged,
+    long versionMs) {
   private static final JsonFactory JSON = new JsonFactory();
 
   /** Reads a value that {@code TableRecordReader} has accepted, or a tombstone. */
@@ -33,8 +36,9 @@ public record Envelope(
     String schemaDigest = "";
     var source = new Source(0, 0, 0);
     boolean hasRow = false;
+    boolean reread = false;
     if (value == null) {
-      return new Envelope(snapshot, timeMs, schemaDigest, 0, 0, false);
+      return new Envelope(snapshot, timeMs, schemaDigest, 0, 0, false, timeMs);
     }
     try (JsonParser parser = JSON.createParser(value)) {
       parser.nextToken();
@@ -48,6 +52,8 @@ public record Envelope(
           timeMs = source.timeMs > 0 ? source.timeMs : timeMs;
         } else if (field.equals("before") || field.equals("after")) {
           hasRow |= token == JsonToken.START_OBJECT;
+        } else if (field.equals(ControlRecords.REREAD)) {
+          reread = true;
         } else if (field.equals(ControlRecords.SCHEMA_DIGEST)) {
           schemaDigest = parser.getValueAsString("");
         }
@@ -57,7 +63,13 @@ public record Envelope(
       throw new IllegalArgumentException("not a valid change record: " + e.getMessage(), e);
     }
     return new Envelope(
-        snapshot, timeMs, schemaDigest, source.logPosition, source.server, hasRow && !snapshot);
+        snapshot,
+        timeMs,
+        schemaDigest,
+        source.logPosition,
+        source.server,
+        hasRow && !snapshot,
+        reread ? timestampMs : timeMs);
   }
 
   /** Omits the row's number in its transaction, which depends on the captured tables. */

@@ -15,6 +15,11 @@ public interface RowProjection {
    */
   Optional<ByteString> output(TableRecord row, byte[] key, byte[] value);
 
+  /** The time of a change. */
+  default long timeMs(Envelope envelope) {
+    return envelope.timeMs();
+  }
+
   /** Whether {@link TrackedChange#before} needs the bytes. If not, only a digest is stored. */
   default boolean keepsOutput() {
     return false;

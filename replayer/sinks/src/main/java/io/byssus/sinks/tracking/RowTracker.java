@@ -130,7 +130,7 @@ public final class RowTracker {
           && (!schemaDigest.isEmpty() || pending == Pending.MIGRATION)) {
         save(Pending.GAP);
       }
-      save(new PendingControl(key, value, offset, timestampMs, Keys.FIRST));
+      save(new PendingControl(key, value, offset, envelope.timeMs(), Keys.FIRST));
       return;
     }
     long expiresMs =
@@ -150,9 +150,10 @@ public final class RowTracker {
       saveSchemaDigest("");
       save(pending == Pending.GAP ? pending : Pending.MIGRATION);
     }
+    long timeMs = projection.timeMs(envelope);
     Cause cause = cause(envelope, old, nowMs - timestampMs);
     if (after.isEmpty()) {
-      delete(at, old, expiresMs <= nowMs ? Cause.EXPIRY : cause, envelope.timeMs(), offset, nowMs);
+      delete(at, old, expiresMs <= nowMs ? Cause.EXPIRY : cause, timeMs, offset, nowMs);
       return;
     }
     ByteString digest =
@@ -165,7 +166,7 @@ public final class RowTracker {
             projection.keepsOutput() ? after.get() : ByteString.EMPTY,
             // Also of an unchanged row, which a sweep would otherwise delete.
             offset,
-            changed ? Math.max(old.timeMs(), envelope.timeMs()) : old.timeMs(),
+            changed ? Math.max(old.timeMs(), timeMs) : old.timeMs(),
             expiresMs);
     put(at, old, now);
     if (changed) {

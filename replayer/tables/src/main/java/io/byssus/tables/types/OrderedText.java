@@ -2,9 +2,9 @@ package io.byssus.tables.types;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.byssus.expressions.TextOrder;
 import io.byssus.expressions.ValueType;
 import io.byssus.tables.RowKey;
-import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
@@ -23,13 +23,6 @@ public final class OrderedText {
   private static final int MOST_DIGITS = 20;
 
   private static final char OTHER = '~';
-
-  private static final char NEGATIVE = '4';
-  private static final String ZERO = "5";
-  private static final char POSITIVE = '6';
-
-  /** More than any exponent of a database's numbers, and four digits with any of them. */
-  private static final int MIDDLE_EXPONENT = 5_000;
 
   /**
    * Begins a part that is a {@link Values#order}. The texts of such columns follow all parts and an
@@ -166,7 +159,9 @@ public final class OrderedText {
     if (!isNumber(amount, digits)) {
       return OTHER + escaped(text);
     }
-    return negative ? (char) ('Z' - digits) + complement(amount) : (char) ('a' + digits) + amount;
+    return negative
+        ? (char) ('Z' - digits) + TextOrder.complement(amount)
+        : (char) ('a' + digits) + amount;
   }
 
   private static boolean isNumber(String text, int digits) {
@@ -181,17 +176,11 @@ public final class OrderedText {
     return true;
   }
 
-  private static String complement(String number) {
-    var text = new StringBuilder();
-    number.chars().forEach(digit -> text.append(digit == '.' ? '.' : (char) ('0' + '9' - digit)));
-    return text.toString();
-  }
-
   private static String whole(String part) {
 
     String text = part.substring(1);
     if (part.charAt(0) < 'Z') {
-      return "-" + complement(text);
+      return "-" + TextOrder.complement(text);
     }
     return part.charAt(0) == OTHER && text.indexOf(ESCAPE) >= 0
         ? text.replace(ESCAPE + "0", "" + END).replace(ESCAPE + "1", "" + ESCAPE)
@@ -203,24 +192,6 @@ public final class OrderedText {
     return text.indexOf(END) < 0 && text.indexOf(ESCAPE) < 0
         ? text
         : text.replace("" + ESCAPE, ESCAPE + "1").replace("" + END, ESCAPE + "0");
-  }
-
-  /**
-   * A number, as a text that begins with 4, 5 or 6.
-   *
-   * @param number its decimal exponent must be between -4,000 and 4,000, both excluded
-   */
-  public static String ofNumber(BigDecimal number) {
-    if (number.signum() == 0) {
-      return ZERO;
-    }
-    BigDecimal shortest = number.stripTrailingZeros();
-    String digits = shortest.unscaledValue().abs().toString();
-    int exponent = digits.length() - shortest.scale() + MIDDLE_EXPONENT;
-    if (number.signum() > 0) {
-      return "" + POSITIVE + exponent + digits;
-    }
-    return "" + NEGATIVE + (2 * MIDDLE_EXPONENT - exponent) + complement(digits) + OTHER;
   }
 
   /** Reverses the order of byte strings of which none is a prefix of another. */

@@ -8,6 +8,7 @@ import io.byssus.definitions.DefinitionName;
 import io.byssus.expressions.JsonNumbers;
 import io.byssus.expressions.JsonValues;
 import io.byssus.expressions.QuotedNumber;
+import io.byssus.expressions.TextOrder;
 import io.byssus.expressions.ValueType;
 import io.byssus.model.Formats;
 import io.byssus.tables.TableInput;
@@ -50,7 +51,7 @@ public final class ReleasedValues {
       return order(Math.copySign(Double.MAX_VALUE, number));
     }
     if (value instanceof Number) {
-      return OrderedText.ofNumber(new BigDecimal(value.toString(), PRECISION));
+      return TextOrder.ofNumber(new BigDecimal(value.toString(), PRECISION));
     }
     if (value instanceof Boolean flag) {
       return order(flag ? 1L : 0L);
@@ -59,11 +60,11 @@ public final class ReleasedValues {
       return NULL;
     }
     if (DECIMAL.matcher(text).matches()) {
-      return OrderedText.ofNumber(new BigDecimal(text));
+      return TextOrder.ofNumber(new BigDecimal(text));
     }
 
     if (TIME.matcher(text).matches()) {
-      return OrderedText.ofNumber(new BigDecimal(text.replace(":", "")));
+      return TextOrder.ofNumber(new BigDecimal(text.replace(":", "")));
     }
     if (TIMESTAMP.matcher(text).matches()) {
       // Fractions have no zeros at their end, and Z is greater than a point or a digit.

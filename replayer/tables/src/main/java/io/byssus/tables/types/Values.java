@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.byssus.expressions.JsonNumbers;
 import io.byssus.expressions.QuotedNumber;
 import io.byssus.expressions.TextOrder;
+import io.byssus.expressions.TimeOrder;
 import io.byssus.expressions.ValueType;
 import io.byssus.expressions.ValueType.Kind;
 import java.math.BigDecimal;
@@ -35,7 +36,7 @@ public final class Values {
   /** Begins the order of everything that is not a number. */
   private static final String TEXT = "9";
 
-  /** The limit of {@link OrderedText#ofNumber}. */
+  /** The limit of {@link TextOrder#ofNumber}. */
   private static final int MAX_EXPONENT = 3_999;
 
   /** The limits of {@link #shortOrder}. */
@@ -129,7 +130,7 @@ public final class Values {
 
   private static Optional<String> numberOrder(String text, MathContext digits) {
     return number(text)
-        .map(number -> OrderedText.ofNumber(number.round(digits)))
+        .map(number -> TextOrder.ofNumber(number.round(digits)))
         .or(() -> Optional.ofNullable(NOT_FINITE.get(text)));
   }
 

@@ -1,7 +1,7 @@
 package io.byssus.views.index;
 
+import io.byssus.expressions.TimeOrder;
 import io.byssus.tables.types.OrderedText;
-import io.byssus.tables.types.TimeOrder;
 import io.byssus.tables.types.Values;
 import io.byssus.views.spec.ViewIndex.FieldType;
 import java.util.Optional;

@@ -2,6 +2,7 @@ package io.byssus.views.pipeline;
 
 import com.google.protobuf.NullValue;
 import io.byssus.client.views.DocumentFunction;
+import io.byssus.expressions.CelExpression;
 import io.byssus.expressions.ExpressionTree;
 import io.byssus.expressions.JsonNumbers;
 import io.byssus.expressions.JsonValues;
@@ -9,6 +10,7 @@ import io.byssus.expressions.MissingRow;
 import io.byssus.expressions.QuotedNumber;
 import io.byssus.tables.TableRecord.TooLarge;
 import io.byssus.views.spec.RowExpression;
+import io.byssus.views.spec.ViewSpec;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -18,6 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 
 /**
  * Makes a document of a root row and what is joined to it. An expression that comes to nothing,
@@ -39,12 +42,22 @@ public final class DocumentTemplate {
    */
   public DocumentTemplate(
       Map<String, Object> document, Optional<DocumentFunction> function, boolean numbers) {
+    this(document, function, text -> RowExpression.of(text, numbers, false));
+  }
+
+  /** The template of a generation. */
+  public DocumentTemplate(ViewSpec spec, Optional<DocumentFunction> function, ViewLayout layout) {
+    this(
+        spec.document(), function, DocumentType.compiler(spec.root(), spec.joins(), layout, false));
+  }
+
+  private DocumentTemplate(
+      Map<String, Object> document,
+      Optional<DocumentFunction> function,
+      Function<String, CelExpression> compiler) {
     this.function = function;
     this.compiled =
-        document.isEmpty()
-            ? Optional.empty()
-            : Optional.of(
-                new ExpressionTree(document, text -> RowExpression.of(text, numbers, false)));
+        document.isEmpty() ? Optional.empty() : Optional.of(new ExpressionTree(document, compiler));
   }
 
   /** Why an expression or a document came to nothing lately; empty: none did. */

@@ -1,5 +1,6 @@
 package io.byssus.views.pipeline;
 
+import io.byssus.expressions.CelExpression;
 import io.byssus.expressions.TypeInference;
 import io.byssus.expressions.ValueType;
 import io.byssus.expressions.ValueType.ListOf;
@@ -12,6 +13,7 @@ import io.byssus.views.spec.ViewTable;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /** Derives the type of a view's documents from its definition and the types of its tables. */
 public final class DocumentType {
@@ -38,6 +40,16 @@ public final class DocumentType {
       row = row.with(join.name(), join.many() ? new ListOf(joined) : joined);
     }
     return row;
+  }
+
+  /** Compiles expressions over the rows of a table and its joins, by a generation's rules. */
+  static Function<String, CelExpression> compiler(
+      ViewTable table, List<ViewJoin> joins, ViewLayout layout, boolean condition) {
+    if (layout.types().isEmpty()) {
+      return text -> RowExpression.of(text, layout.hasNumbers(), condition);
+    }
+    Row row = joined(table, joins, layout.types());
+    return text -> RowExpression.of(text, row, condition);
   }
 
   private static ValueType part(Object part, Row row) {

@@ -18,7 +18,11 @@ final class RowFilter {
    * @param failures receives the reason of each failure
    */
   RowFilter(String text, boolean numbers, Consumer<String> failures) {
-    this.condition = RowExpression.of(text, numbers, true);
+    this(RowExpression.of(text, numbers, true), failures);
+  }
+
+  RowFilter(CelExpression condition, Consumer<String> failures) {
+    this.condition = condition;
     this.failures = failures;
   }
 

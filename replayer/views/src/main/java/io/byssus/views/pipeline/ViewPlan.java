@@ -52,7 +52,11 @@ public final class ViewPlan {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            filter(spec.where(), "documents are omitted because the view's"));
+            filter(
+                spec.where(),
+                spec.root(),
+                spec.joins(),
+                "documents are omitted because the view's"));
     nodes.add(root);
     Iterator<JoinKey> keys = layout.joins().iterator();
     spec.joins().forEach(join -> add(root, join, keys));
@@ -86,12 +90,14 @@ public final class ViewPlan {
             Optional.of(above),
             Optional.of(link),
             Optional.of(join),
-            filter(where, "joined rows are omitted because the join's"));
+            filter(
+                where, join.table(), join.joins(), "joined rows are omitted because the join's"));
     nodes.add(node);
     return node;
   }
 
-  private Optional<RowFilter> filter(String where, String consequence) {
+  private Optional<RowFilter> filter(
+      String where, ViewTable table, List<ViewJoin> joins, String consequence) {
     Consumer<String> failures =
         reason -> {
           filterProblem = consequence + " 'where' filter failed on them: " + reason;
@@ -99,7 +105,9 @@ public final class ViewPlan {
         };
     return where.equals(JoinNode.ALL)
         ? Optional.empty()
-        : Optional.of(new RowFilter(where, layout.hasNumbers(), failures));
+        : Optional.of(
+            new RowFilter(
+                DocumentType.compiler(table, joins, layout, true).apply(where), failures));
   }
 
   private int table(ViewTable table) {

@@ -82,8 +82,7 @@ record ViewInputs(ViewNames names, ViewSpec spec, ViewPlan plan, List<ViewSource
   /** What makes its documents. */
   DocumentTemplate template(ReplayerContext context) {
     var plugins = new PluginClasses<>(context.plugins(), DocumentFunction.class);
-    return new DocumentTemplate(
-        spec.document(), spec.function().map(plugins::make), plan.layout().hasNumbers());
+    return new DocumentTemplate(spec, spec.function().map(plugins::make), plan.layout());
   }
 
   UsedColumns columns() {

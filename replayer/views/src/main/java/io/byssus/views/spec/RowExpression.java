@@ -1,6 +1,7 @@
 package io.byssus.views.spec;
 
 import io.byssus.expressions.CelExpression;
+import io.byssus.expressions.ValueType;
 import io.byssus.runtime.config.Section;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +29,11 @@ public final class RowExpression {
    */
   public static CelExpression of(String text, boolean numbers, boolean condition) {
     return numbers ? of(text).overColumns(condition) : of(text);
+  }
+
+  /** Compiles an expression for a generation whose rows have a type. */
+  public static CelExpression of(String text, ValueType row, boolean condition) {
+    return of(text).overTypedColumns(condition, Map.of(ROW, row));
   }
 
   /** What such an expression computes with. */

@@ -74,7 +74,7 @@ final class LocalView implements AutoCloseable {
             yaml, format, format >= Formats.TYPES ? catalog.types(input -> results) : Map.of());
     plan = new ViewPlan(spec, ViewLayout.fromJson(layout.toJson()));
     pages = new PageFollower(plan, store, this::take, PAGE_SIZE);
-    template = new DocumentTemplate(spec.document(), Optional.empty(), layout.hasNumbers());
+    template = new DocumentTemplate(spec, Optional.empty(), layout);
     builder = new DocumentBuilder(plan, store, template);
     weights = new SourceWeights(databases);
     var indexer = new RowIndexer(plan, store, this::take, PAGE_SIZE);

@@ -1,4 +1,4 @@
-package io.byssus.tables.types;
+package io.byssus.expressions;
 
 import java.math.BigDecimal;
 import java.time.DateTimeException;
@@ -47,7 +47,7 @@ public final class TimeOrder {
         BigDecimal seconds = seconds(time).add(BigDecimal.valueOf(whole));
         return Optional.of(
             WITHOUT_DATE
-                + OrderedText.ofNumber(time.group("minus") == null ? seconds : seconds.negate()));
+                + TextOrder.ofNumber(time.group("minus") == null ? seconds : seconds.negate()));
       }
       if (EPOCH_MILLIS.matcher(value).matches()) {
         long millis = Long.parseLong(value);
@@ -89,7 +89,7 @@ public final class TimeOrder {
   /** Does not use a calendar, because tables can hold dates such as 2021-02-00 and 2021-02-31. */
   private static String date(long year, int month, int day, long secondOfDay, BigDecimal seconds) {
     long whole = ((year * 13 + month) * 32 + day) * 86_400 + secondOfDay;
-    return WITH_DATE + OrderedText.ofNumber(seconds.add(BigDecimal.valueOf(whole)));
+    return WITH_DATE + TextOrder.ofNumber(seconds.add(BigDecimal.valueOf(whole)));
   }
 
   private static int field(Matcher time, String name) {
