@@ -6,7 +6,6 @@ import dev.cel.common.ast.CelExpr;
 import dev.cel.common.ast.CelExpr.CelCall;
 import dev.cel.common.ast.CelExpr.CelComprehension;
 import dev.cel.common.ast.CelExpr.ExprKind;
-import dev.cel.common.navigation.CelNavigableAst;
 import dev.cel.common.types.SimpleType;
 import io.byssus.expressions.ValueType.Kind;
 import io.byssus.expressions.ValueType.ListOf;
@@ -56,15 +55,6 @@ public final class TypeInference {
   /** As {@link #of(CelExpr)}, for expressions in which a string without a type is text. */
   ValueType orText(CelExpr part) {
     return of(part).equals(ValueType.UNKNOWN) ? ValueType.TEXT : of(part);
-  }
-
-  /** Whether an expression chooses among values, whose JSON can then have different forms. */
-  public static boolean hasChoice(CelExpression expression) {
-    return CelNavigableAst.fromAst(expression.syntax())
-        .getRoot()
-        .allNodes()
-        .anyMatch(
-            node -> TypedConversions.CHOICES.contains(node.expr().callOrDefault().function()));
   }
 
   private ValueType visit(CelExpr node, Map<String, ValueType> scope) {

@@ -19,7 +19,7 @@ final class TypedConversions {
   private static final String FLOAT = "as_float";
   private static final String DECIMAL = "as_decimal";
 
-  static final Set<String> CHOICES = Set.of("_?_:_", "orValue");
+  private static final Set<String> CHOICES = Set.of("_?_:_", "orValue");
   private static final Set<String> COMPARISONS =
       Set.of("_<_", "_<=_", "_>_", "_>=_", "_==_", "_!=_");
 

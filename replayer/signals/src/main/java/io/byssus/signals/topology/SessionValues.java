@@ -2,7 +2,6 @@ package io.byssus.signals.topology;
 
 import io.byssus.expressions.CelExpression;
 import io.byssus.expressions.CostLimitException;
-import io.byssus.expressions.TypeInference;
 import io.byssus.expressions.ValueType;
 import io.byssus.model.Limits;
 import io.byssus.signals.spec.AggregateSpec;
@@ -47,9 +46,6 @@ final class SessionValues {
 
   private final boolean ofSession;
 
-  /** The values whose inputs can come from a column or from a literal. */
-  private final List<SessionValue> choices;
-
   /** For each value, the columns that a row must have; none unless the source is a SQL table. */
   private final List<List<String>> columns;
 
@@ -61,14 +57,6 @@ final class SessionValues {
     this.expressions =
         values.stream()
             .map(value -> SourceExpression.input(value.of(), source, spec).compiled())
-            .toList();
-    this.choices =
-        values.stream()
-            .filter(value -> value.function() == Aggregate.TOP)
-            .filter(
-                value ->
-                    TypeInference.hasChoice(
-                        new CelExpression(value.of(), TableSource.ROW_VARIABLES)))
             .toList();
     boolean fixed = source.table().filter(TableSource::hasFixedColumns).isPresent();
     this.columns =
@@ -149,7 +137,7 @@ final class SessionValues {
     boolean adds = value.function() == Aggregate.SUM || value.function() == Aggregate.AVG;
     Object input =
         value.input().isPresent()
-            ? typed(value, result, choices.contains(value))
+            ? typed(value, result)
             : ReleasedValues.input(
                 result,
                 (adds || isExtreme(value))
@@ -171,21 +159,15 @@ final class SessionValues {
     return line;
   }
 
-  /**
-   * Returns an input whose JSON is the same for equal values.
-   *
-   * @param mixed whether a number can be a string in one row, and a JSON number in another
-   */
-  private static Object typed(SessionValue value, Object result, boolean mixed) {
+  /** Returns an input whose JSON is the same for equal values. */
+  private static Object typed(SessionValue value, Object result) {
     ValueType type = value.input().orElseThrow();
     return switch (value.function()) {
       case SUM, AVG -> Values.asNumber(result, ValueType.UNKNOWN);
       case MIN, MAX -> Values.asNumber(result, type);
       case DISTINCT ->
           Values.canonical(type.kind().isNumber() ? Values.asNumber(result, type) : result, type);
-      case TOP ->
-          Values.canonical(
-              mixed && type.kind().isNumber() ? Values.asNumber(result, type) : result, type);
+      case TOP -> Values.canonical(result, type);
       case LAST, COUNT -> result;
     };
   }

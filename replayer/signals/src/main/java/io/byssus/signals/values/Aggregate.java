@@ -31,7 +31,7 @@ public abstract class Aggregate {
       case MAX -> new Extreme(counts, prefix, true, value.input());
       case LAST -> new Last(value.most());
       case DISTINCT -> new Distinct(counts, prefix);
-      case TOP -> new Top(counts, prefix, value.most(), ranks);
+      case TOP -> new Top(counts, prefix, value.most(), ranks, value.input());
     };
   }
 

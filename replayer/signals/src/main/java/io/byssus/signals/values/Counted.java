@@ -29,9 +29,15 @@ public abstract class Counted extends Aggregate {
   }
 
   /** Changes a count. It can be negative until the counts of a merged session are added. */
-  public final void count(String input, long change) {
+  public final void count(String given, long change) {
+    String input = given;
+    byte[] stored = counts.get(key(input));
+    String other = stored == null ? otherForm(input) : null;
+    if (other != null) {
+      stored = counts.get(key(other));
+      input = stored == null ? input : other;
+    }
     byte[] key = key(input);
-    byte[] stored = counts.get(key);
     long before = stored == null ? 0 : Keys.number(stored);
     if (before + change == 0) {
       counts.delete(key);
@@ -39,6 +45,11 @@ public abstract class Counted extends Aggregate {
       counts.put(key, Keys.of(before + change));
     }
     changed(input, before, before + change);
+  }
+
+  /** Another JSON text of an input's value, whose entry it shares; null if there is none. */
+  String otherForm(String input) {
+    return null;
   }
 
   /** The key of an input's count. */

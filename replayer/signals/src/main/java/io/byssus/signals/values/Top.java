@@ -2,12 +2,17 @@ package io.byssus.signals.values;
 
 import static java.nio.charset.StandardCharsets.UTF_16BE;
 
+import io.byssus.expressions.ValueType;
+import io.byssus.expressions.ValueType.Kind;
 import io.byssus.replayer.streams.Encoder;
 import io.byssus.replayer.streams.Keys;
+import io.byssus.tables.types.Values;
+import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 
@@ -21,6 +26,7 @@ final class Top extends Counted {
       Comparator.comparingLong(Ranked::count).reversed().thenComparing(Ranked::input);
 
   private final int size;
+  private final ValueType type;
   private final List<Ranked> top = new ArrayList<>();
 
   /** The prefix of the keys in the order of {@link #RANK}; null in a session. */
@@ -31,10 +37,25 @@ final class Top extends Counted {
 
   private record Ranked(String input, long count) {}
 
-  Top(Counts counts, byte[] prefix, int size, byte[] ranks) {
+  Top(Counts counts, byte[] prefix, int size, byte[] ranks, Optional<ValueType> type) {
     super(counts, prefix);
     this.size = size;
     this.ranks = ranks;
+    this.type = type.orElse(ValueType.UNKNOWN);
+  }
+
+  /** A computed number can be a string in one row, and a JSON number such as 0 in another. */
+  @Override
+  String otherForm(String input) {
+    if (type.kind() != Kind.DECIMAL && type.kind() != Kind.INTEGER) {
+      return null;
+    }
+    boolean quoted = input.startsWith("\"");
+    String text = quoted ? input.substring(1, input.length() - 1) : input;
+    if (Values.numberOrder(text).isEmpty() || !Character.isDigit(text.charAt(text.length() - 1))) {
+      return null;
+    }
+    return SessionInputs.line(quoted ? new BigDecimal(text) : Values.key(text, type));
   }
 
   @Override
