@@ -145,9 +145,9 @@ public final class SlotMonitor implements GenerationRun {
           .setReason(Reason.SLOT_ABANDONED)
           .setError(
               ("nothing reads replication %s %s, so the server at %s keeps its WAL; unless the"
-                      + " reader is another cluster that is stopped, connect to database %s and"
-                      + " execute SELECT pg_drop_replication_slot('%5$s'); DROP PUBLICATION IF EXISTS"
-                      + " %5$s")
+                   + " reader is another cluster that is stopped, connect to database %s and"
+                   + " execute SELECT pg_drop_replication_slot('%5$s'); DROP PUBLICATION IF EXISTS"
+                   + " %5$s")
                   .formatted(
                       one ? "slot" : "slots",
                       String.join(", ", slots),
