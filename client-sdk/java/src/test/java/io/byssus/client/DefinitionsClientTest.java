@@ -32,6 +32,7 @@ import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.OptionalDouble;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -84,7 +85,19 @@ final class DefinitionsClientTest {
     assertEquals(
         List.of(
             new PartDescription(
-                "replayer-1", "sakila.film", true, "", 0, 7, "", List.of("so"), false)),
+                "replayer-1",
+                "sakila.film",
+                true,
+                "",
+                0,
+                7,
+                "",
+                List.of("so"),
+                false,
+                OptionalDouble.empty(),
+                "TABLE",
+                "RUNNING",
+                "")),
         sink.generations().get(0).parts());
     assertEquals(2, client.definitions().list().size());
   }
