@@ -162,7 +162,7 @@ final class ConnectWorker implements AutoCloseable {
     return all;
   }
 
-  /** The connectors that were told to stop. */
+  /** The connectors whose target state is STOPPED. */
   Set<String> stopped() {
     ClusterConfigState state = configurations.snapshot();
     return state.connectors().stream()

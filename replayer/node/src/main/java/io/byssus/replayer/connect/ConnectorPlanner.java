@@ -34,7 +34,7 @@ final class ConnectorPlanner {
    *
    * @param present the configurations of the connectors that there are
    * @param failed those that failed, or a task of theirs
-   * @param stopped those that were told to stop
+   * @param stopped those whose target state is STOPPED
    */
   static List<Step> plan(
       WantedConnectors wanted,

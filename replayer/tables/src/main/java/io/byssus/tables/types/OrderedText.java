@@ -20,7 +20,7 @@ public final class OrderedText {
   private static final char ESCAPE = '\1';
 
   /** Before the point: as many as an unsigned BIGINT has. */
-  private static final int MOST_DIGITS = 20;
+  private static final int MAX_DIGITS = 20;
 
   private static final char OTHER = '~';
 
@@ -30,7 +30,7 @@ public final class OrderedText {
    */
   private static final char TYPED = '}';
 
-  /** As {@link #TYPED}, for a negative integer that precedes all of {@link #MOST_DIGITS}. */
+  /** As {@link #TYPED}, for a negative integer that precedes all of {@link #MAX_DIGITS}. */
   private static final char TYPED_NEGATIVE = '#';
 
   /** Begins a key of a typed table that has no typed encoding, as after a change of its columns. */
@@ -131,7 +131,7 @@ public final class OrderedText {
 
   /** No column has such integers, but the key of a result can be computed. */
   private static boolean isLongInteger(String text, ValueType type) {
-    return text.length() > MOST_DIGITS + (text.startsWith("-") ? 1 : 0)
+    return text.length() > MAX_DIGITS + (text.startsWith("-") ? 1 : 0)
         && type.equals(ValueType.INTEGER)
         && Values.isDecimal(text);
   }
@@ -165,7 +165,7 @@ public final class OrderedText {
   }
 
   private static boolean isNumber(String text, int digits) {
-    if (digits == 0 || digits > MOST_DIGITS || (digits > 1 && text.charAt(0) == '0')) {
+    if (digits == 0 || digits > MAX_DIGITS || (digits > 1 && text.charAt(0) == '0')) {
       return false;
     }
     for (int i = 0; i < text.length(); i++) {
