@@ -3,11 +3,13 @@ package io.byssus.changes.source;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.hash.Hashing;
+import com.google.protobuf.ByteString;
 import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.Row;
 import io.byssus.changes.database.RowJson;
 import io.byssus.changes.database.TableCopy;
 import io.byssus.changes.source.TopicRecords.Position;
+import io.byssus.replayer.KeyIndexes;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableName;
 import java.io.IOException;
@@ -24,6 +26,7 @@ import org.apache.kafka.connect.source.SourceRecord;
  */
 final class CopyWriter implements AutoCloseable {
   private static final int MAX_BYTES = 8 << 20;
+  private static final int MAX_KEYS_IN_MEMORY = 100_000;
 
   /** Limits the time of a call that finds few rows to delete among many. */
   private static final int MAX_COMPARED_ROWS = 10_000;
@@ -44,7 +47,7 @@ final class CopyWriter implements AutoCloseable {
   private final String schemaDigest;
 
   /** The keys whose last record is current, so that the copy must neither write nor delete them. */
-  private final ChangedKeys current = new ChangedKeys();
+  private final KeyIndexes.Index current = new KeyIndexes(MAX_KEYS_IN_MEMORY).open();
 
   private Iterator<Row> published;
   private boolean indexed;
@@ -72,8 +75,26 @@ final class CopyWriter implements AutoCloseable {
   /** Records a change from the stream. */
   void changed(RowKey key) throws IOException {
     if (!copy.isStreamed() || earlier != null) {
-      current.add(key);
+      try {
+        current.put(encode(key), 0);
+      } catch (UncheckedIOException e) {
+        throw e.getCause();
+      }
     }
+  }
+
+  private boolean isCurrent(Row row) throws IOException {
+    try {
+      return current.get(encode(row.key())).isPresent();
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+  }
+
+  /** The length keeps the keys ("1", "23") and ("12", "3") apart. */
+  static ByteString encode(RowKey key) {
+    return ByteString.copyFromUtf8(
+        key.partitionKey().length() + " " + key.partitionKey() + key.sortKey());
   }
 
   /** Whether it writes deletes. */
@@ -106,7 +127,7 @@ final class CopyWriter implements AutoCloseable {
       if (row == null) {
         return earlier == null || deleteMissing(millis, position, records);
       }
-      if (!current.contains(row.key())) {
+      if (!isCurrent(row)) {
         bytes += out.row(new Change("r", null, row, source, millis), position, records);
         rows++;
         if (earlier != null) {
@@ -125,7 +146,7 @@ final class CopyWriter implements AutoCloseable {
     try {
       for (int i = 0; i < MAX_COMPARED_ROWS && published.hasNext(); i++) {
         Row row = published.next();
-        if (!current.contains(row.key()) && hasCurrentKey(row)) {
+        if (!isCurrent(row) && hasCurrentKey(row)) {
           var source = new Change.Source(table, copy.position(row.key()), millis);
           out.row(new Change("d", null, row, source, millis), position, records);
         }
@@ -143,7 +164,7 @@ final class CopyWriter implements AutoCloseable {
   }
 
   @Override
-  public void close() throws IOException {
+  public void close() {
     current.close();
   }
 }

@@ -384,7 +384,7 @@ final class TableCopies implements AutoCloseable {
     if (copy != null) {
       try (CopyWriter unused = writer) {
         copy.close();
-      } catch (DatabaseException | IOException e) {
+      } catch (DatabaseException e) {
         log.info("Failed to close a snapshot: {}", e.getMessage());
       }
       copy = null;

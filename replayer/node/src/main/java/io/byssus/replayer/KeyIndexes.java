@@ -1,9 +1,8 @@
-package io.byssus.sinks.delivery;
+package io.byssus.replayer;
 
 import com.google.common.primitives.Bytes;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
-import io.byssus.replayer.TemporaryStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
@@ -11,10 +10,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Maps from keys to numbers, for the searches of one sender. The keys that exceed an index's limit
- * go to a store on local disk, which all indexes share and the last one deletes. Not thread-safe.
+ * Maps from keys to numbers that use bounded memory. The keys that exceed an index's limit go to a
+ * store on local disk, which all indexes share and the last one deletes. Not thread-safe.
  */
-final class KeyIndexes {
+public final class KeyIndexes {
+  private static final int BYTES_PER_KEY = 128;
+
   private final int maxKeys;
   private TemporaryStore store;
   private int users;
@@ -23,18 +24,20 @@ final class KeyIndexes {
   /**
    * Uses no disk yet.
    *
-   * @param maxKeys the number of keys that each index holds in memory
+   * @param maxKeys the number of keys that each index holds in memory; a key counts once more for
+   *     each 128 bytes
    */
-  KeyIndexes(int maxKeys) {
+  public KeyIndexes(int maxKeys) {
     this.maxKeys = maxKeys;
   }
 
-  Index open() {
+  /** Returns a new, empty index. */
+  public Index open() {
     return new Index();
   }
 
   /** Deletes the store. The open indexes must not be used afterwards. */
-  void clear() {
+  public void clear() {
     users = 0;
     if (store != null) {
       store.close();
@@ -43,12 +46,14 @@ final class KeyIndexes {
   }
 
   /** One map. Its methods throw {@link UncheckedIOException} if the disk fails. */
-  final class Index {
+  public final class Index {
     private final byte[] prefix = Longs.toByteArray(nextId++);
     private final Map<ByteString, Long> memory = new HashMap<>();
+    private int memoryKeys;
     private boolean spilled;
 
-    Optional<Long> get(ByteString key) {
+    /** Returns the value of a key; empty if it has none. */
+    public Optional<Long> get(ByteString key) {
       Long value = memory.get(key);
       if (value != null || !spilled) {
         return Optional.ofNullable(value);
@@ -60,9 +65,10 @@ final class KeyIndexes {
       }
     }
 
-    void put(ByteString key, long value) {
-      if (memory.size() < maxKeys || memory.containsKey(key)) {
-        memory.put(key, value);
+    /** Sets the value of a key. */
+    public void put(ByteString key, long value) {
+      if (memoryKeys < maxKeys || memory.containsKey(key)) {
+        memoryKeys += memory.put(key, value) == null ? 1 + key.size() / BYTES_PER_KEY : 0;
         return;
       }
       try {
@@ -75,7 +81,8 @@ final class KeyIndexes {
       }
     }
 
-    void close() {
+    /** Releases the store. The index must not be used afterwards. */
+    public void close() {
       if (spilled && --users == 0) {
         clear();
       }
