@@ -19,11 +19,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -73,8 +75,14 @@ public final class SinkFeed {
   private boolean committedComplete;
   private long refreshedAt = System.nanoTime();
   private Consumer<byte[], byte[]> consumer;
-  private Producer<byte[], byte[]> backupProducer;
+  private CopySender backupProducer;
   private long firstLimit = Long.MAX_VALUE;
+
+  /** Sends the copies of offsets, like {@link Producer#send}. */
+  @FunctionalInterface
+  public interface CopySender {
+    Future<RecordMetadata> send(ProducerRecord<byte[], byte[]> copy, Callback callback);
+  }
 
   SinkFeed(
       KafkaClients kafka,
@@ -114,7 +122,7 @@ public final class SinkFeed {
   }
 
   /** Continues with a new consumer, and a producer for the copies of its offsets. */
-  public void attach(Consumer<byte[], byte[]> opened, Producer<byte[], byte[]> producer) {
+  public void attach(Consumer<byte[], byte[]> opened, CopySender producer) {
     consumer = opened;
     backupProducer = producer;
     leases.revoke(partitions.keySet());

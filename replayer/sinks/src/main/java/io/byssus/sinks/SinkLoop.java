@@ -4,17 +4,18 @@ import com.google.common.collect.Comparators;
 import io.byssus.replayer.OffsetBackup;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.SharedProducer;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.CooperativeStickyAssignor;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -31,7 +32,7 @@ final class SinkLoop implements AutoCloseable {
 
   private static final Duration LOOK_INTERVAL = Duration.ofSeconds(1);
   private static final int READY_LOOK_INTERVALS = 3;
-  private static final int IDLE_POLL_MILLIS = 500;
+  private static final int LOADING_POLL_MILLIS = 500;
   private static final int WAITING_POLL_MILLIS = 200;
   private static final int LONGEST_WORKING_POLL_MILLIS = 20;
 
@@ -102,10 +103,9 @@ final class SinkLoop implements AutoCloseable {
 
   private void consume() {
     // The consumer closes first: it commits once more, and the producer sends the copy.
-    try (Producer<byte[], byte[]> producer =
-            kafka.producer(group, SinkFeed.KAFKA_TIMEOUT, Map.of());
+    try (var producer = new SharedProducer(kafka, SinkFeed.KAFKA_TIMEOUT);
         Consumer<byte[], byte[]> opened = member.open()) {
-      feed.attach(opened, producer);
+      feed.attach(opened, producer::send);
       consumer = opened;
       commits = new CommitPace(System.nanoTime());
       lookAt = System.nanoTime();
@@ -124,13 +124,10 @@ final class SinkLoop implements AutoCloseable {
             System.nanoTime() + lookInterval.toNanos() * (feed.ready() ? READY_LOOK_INTERVALS : 1);
         look();
       }
-      if (feed.openAssigned()) {
-        loop.succeeded();
-      }
     } catch (TimeoutException e) {
-      // What is being carried goes on meanwhile.
-      log.info("Sink {} will retry a Kafka request: {}", group, e.toString());
+      retryLater(e);
     }
+    openAssigned();
     if (consumer.subscription().isEmpty()) {
       // Each search lists all of Kafka's topics.
       loop.pause(
@@ -146,6 +143,21 @@ final class SinkLoop implements AutoCloseable {
     }
   }
 
+  private void openAssigned() {
+    try {
+      if (feed.openAssigned()) {
+        loop.succeeded();
+      }
+    } catch (TimeoutException e) {
+      retryLater(e);
+    }
+  }
+
+  /** The batches in flight continue meanwhile. */
+  private void retryLater(TimeoutException failure) {
+    log.info("Sink {} will retry a Kafka request: {}", group, failure.toString());
+  }
+
   /** While batches are with the target, the end of one is what is waited for. */
   private long pollMillis() {
     if (!feed.isWorking()) {
@@ -154,10 +166,13 @@ final class SinkLoop implements AutoCloseable {
       if (feed.hasUncommitted()) {
         return Math.min(WAITING_POLL_MILLIS, commits.pollMillis(System.nanoTime()));
       }
-      // Records end a poll early, but an assignment or the time for a retry does not.
-      boolean waiting = feed.partitions().isEmpty() || !consumer.paused().isEmpty();
-      return feed.idlePoll(Duration.ofMillis(waiting ? WAITING_POLL_MILLIS : IDLE_POLL_MILLIS))
-          .toMillis();
+      // Records and closing end a poll early, but the time for a retry does not.
+      if (!consumer.paused().isEmpty()) {
+        return feed.idlePoll(Duration.ofMillis(WAITING_POLL_MILLIS)).toMillis();
+      }
+      return feed.ready()
+          ? Math.max(0, TimeUnit.NANOSECONDS.toMillis(lookAt - System.nanoTime())) + 1
+          : feed.idlePoll(Duration.ofMillis(LOADING_POLL_MILLIS)).toMillis();
     }
     int now = workingPollMillis;
     workingPollMillis = Math.min(2 * now, LONGEST_WORKING_POLL_MILLIS);
@@ -207,6 +222,8 @@ final class SinkLoop implements AutoCloseable {
     @Override
     public void onPartitionsAssigned(Collection<TopicPartition> added) {
       feed.assign(added);
+      // An assignment does not end the poll, so the partitions must be resumed within it.
+      openAssigned();
     }
 
     @Override

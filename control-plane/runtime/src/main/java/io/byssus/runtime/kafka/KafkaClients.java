@@ -159,14 +159,17 @@ public record KafkaClients(
     return Admin.create(merged(clientId, Map.of("metric.reporters", ""), settings));
   }
 
-  /** The topics of a cluster, on a new admin client with a timeout of one minute per call. */
+  /**
+   * The topics of a cluster, on the process's shared admin client, with a timeout of one minute per
+   * call.
+   */
   public Topics topics(String clusterName) {
-    return new Topics(admin("byssus-topics"), clusterName);
+    return topics(clusterName, Duration.ofMinutes(1));
   }
 
-  /** The topics of a cluster, on a new admin client whose calls fail after {@code timeout}. */
+  /** Like {@link #topics(String)}. Callers with the same {@code timeout} share a client. */
   public Topics topics(String clusterName, Duration timeout) {
-    return new Topics(admin("byssus-topics", timeout), clusterName);
+    return new Topics(SharedAdmin.open(this, timeout), clusterName);
   }
 
   /** An idempotent producer with {@code acks=all}, unless {@code settings} override that. */

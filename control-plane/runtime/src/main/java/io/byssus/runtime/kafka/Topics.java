@@ -378,7 +378,7 @@ public final class Topics implements AutoCloseable {
     }
   }
 
-  /** Closes the admin client; calls in flight fail. */
+  /** Closes the admin client. Calls in flight fail, unless the client has other users. */
   @Override
   public void close() {
     admin.close(CLOSE_TIMEOUT);

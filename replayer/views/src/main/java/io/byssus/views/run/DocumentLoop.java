@@ -21,8 +21,9 @@ import org.apache.kafka.common.TopicPartition;
  * one thread, one consumer and one {@link DocumentWriter}.
  */
 final class DocumentLoop implements ViewWorker {
+  /** A notification, also in a newly assigned partition, and closing end this poll early. */
+  private static final Duration IDLE_POLL = Duration.ofSeconds(30);
 
-  private static final Duration POLL = Duration.ofSeconds(1);
   private static final Duration MORE = Duration.ofMillis(100);
   private static final Duration REST = Duration.ofMillis(20);
   private static final long LITTLE = 1_000;
@@ -112,7 +113,7 @@ final class DocumentLoop implements ViewWorker {
   }
 
   private void readAll(Consumer<byte[], byte[]> from, DocumentWriter to) {
-    to.take(from.poll(POLL));
+    to.take(from.poll(IDLE_POLL));
     if (to.size() == 0) {
       return;
     }

@@ -124,7 +124,7 @@ final class EpochLoop implements ViewWorker {
         Consumer<byte[], byte[]> consumer = member.open();
         DocumentWriter documents = parts.writers.get()) {
       documents.connect();
-      sources.forEach(source -> source.feed.attach(consumer, producer));
+      sources.forEach(source -> source.feed.attach(consumer, producer::send));
       var session = new Session(consumer, producer, documents);
       while (loop.isOpen()) {
         session.step();
