@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.byssus.clustermap.health.SkippedChanges;
 import io.byssus.replayer.StoredWarnings.Gap;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.TopicReader;
 import io.byssus.runtime.kafka.TopicSpec;
 import io.byssus.runtime.kafka.Topics;
 import java.time.Clock;
@@ -52,9 +53,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class OffsetBackup {
   private static final Logger log = LoggerFactory.getLogger(OffsetBackup.class);
-
-  /** Closing a consumer waits for its last fetch, which finds no records. */
-  private static final Map<String, Integer> SCAN_SETTINGS = Map.of("fetch.max.wait.ms", 10);
 
   private static final Clock CLOCK = Clock.systemUTC();
   private static final int RETENTION_CHECK_TIMEOUT_MILLIS = 2_000;
@@ -351,14 +349,10 @@ public final class OffsetBackup {
 
   private Map<String, Saved> read(Topics topics) {
     topics.create(List.of(topic));
-    long end = topics.ends(List.of(copy)).get(copy);
     Map<String, Saved> saved = new HashMap<>();
-    try (var reader = kafka.consumer(copy.topic() + "." + UUID.randomUUID(), SCAN_SETTINGS)) {
-      PartitionScan.scan(
-          reader,
-          copy,
-          0,
-          end,
+    try (var reader = new TopicReader(kafka, copy.topic())) {
+      reader.scanAll(
+          List.of(copy),
           record -> {
             String[] value = new String(record.value(), UTF_8).split(" ", 2);
             saved.put(

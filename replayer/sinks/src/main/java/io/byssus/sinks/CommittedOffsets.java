@@ -1,6 +1,7 @@
 package io.byssus.sinks;
 
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.TopicReader;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -8,7 +9,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.UUID;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -70,10 +70,8 @@ final class CommittedOffsets {
 
   /** Uses a new consumer, because a request of the group's would wait behind its idle fetch. */
   private void readEnds(List<TopicPartition> partitions, Duration limit) {
-    if (!partitions.isEmpty()) {
-      try (var reader = kafka.consumer("byssus-ends-" + UUID.randomUUID(), Map.of())) {
-        ends.putAll(reader.endOffsets(partitions, limit));
-      }
+    try (var reader = new TopicReader(kafka, "byssus-ends", limit, Map.of())) {
+      ends.putAll(reader.ends(partitions));
     }
   }
 

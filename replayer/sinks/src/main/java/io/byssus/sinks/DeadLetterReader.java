@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 import io.byssus.proto.changes.v1.DeadLetter;
 import io.byssus.proto.changes.v1.GetDeadLetterResponse;
 import io.byssus.proto.changes.v1.ListDeadLettersResponse;
-import io.byssus.replayer.PartitionScan;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.TopicReader;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.TableName;
@@ -68,24 +68,16 @@ public final class DeadLetterReader {
   }
 
   Reached read(long from, int max, Consumer<ConsumerRecord<byte[], byte[]>> each) {
-    // Signals write their letters in transactions.
-    Map<String, Object> settings =
-        Map.of(
-            "isolation.level",
-            "read_committed",
-            "default.api.timeout.ms",
-            (int) TIMEOUT.toMillis());
-    try (var consumer = kafka.consumer("byssus-dead-letters", settings)) {
-      if (consumer.partitionsFor(topic).isEmpty()) {
+    try (var reader = new TopicReader(kafka, "byssus-dead-letters", TIMEOUT, Map.of())) {
+      if (reader.partitions(topic).isEmpty()) {
         return new Reached(from, true);
       }
       TopicPartition only = new TopicPartition(topic, 0);
-      long end = consumer.endOffsets(List.of(only)).get(only);
-      long[] next = {Math.max(from, consumer.beginningOffsets(List.of(only)).get(only))};
+      long end = reader.end(only);
+      long[] next = {Math.max(from, reader.start(only))};
       int[] left = {max};
       boolean all =
-          PartitionScan.scan(
-              consumer,
+          reader.scan(
               only,
               next[0],
               end,

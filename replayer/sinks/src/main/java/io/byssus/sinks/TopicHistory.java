@@ -1,7 +1,7 @@
 package io.byssus.sinks;
 
-import io.byssus.replayer.PartitionScan;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.TopicReader;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.sinks.OutageGuard.Witness;
 import io.byssus.tables.ChangeTopics;
@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -24,7 +23,6 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -50,9 +48,6 @@ record TopicHistory(
 
   /** Ends the search for witnesses in a partition whose last records are all deletions. */
   private static final int MAX_SKIPPED_ROWS = 100_000;
-
-  /** A seek waits for the previous fetch, which may find no records. */
-  private static final Map<String, Integer> SETTINGS = Map.of("fetch.max.wait.ms", 10);
 
   @Override
   public List<TablePartition> all() {
@@ -86,11 +81,11 @@ record TopicHistory(
   @Override
   public void rewrite(TablePartition partition, SinkTarget target) {
     var filter = new LiveRowFilter(row -> true);
-    try (var consumer = consumer()) {
+    try (var reader = reader()) {
       readBackwards(
-          consumer,
+          reader,
           inKafka(partition),
-          end(consumer, inKafka(partition)),
+          reader.end(inKafka(partition)),
           MAX_RECORDS,
           filter,
           records -> {
@@ -104,10 +99,10 @@ record TopicHistory(
   void rewrite(TablePartition partition, SinkTarget target, Set<RowKey> rows) {
     Set<RowKey> left = new HashSet<>(rows);
     var filter = new LiveRowFilter(left::remove);
-    try (var consumer = consumer()) {
-      var tail = new Tail(consumer, inKafka(partition));
+    try (var reader = reader()) {
+      var tail = new Tail(reader, inKafka(partition));
       readBackwards(
-          consumer,
+          reader,
           tail.source,
           tail.end,
           MAX_RECORDS,
@@ -127,22 +122,22 @@ record TopicHistory(
 
   /** The end of a partition that is being read backwards. */
   private final class Tail {
-    private final KafkaConsumer<byte[], byte[]> consumer;
+    private final TopicReader reader;
     private final TopicPartition source;
     private Instant readAt = clock.instant();
     private long end;
 
-    Tail(KafkaConsumer<byte[], byte[]> consumer, TopicPartition source) {
-      this.consumer = consumer;
+    Tail(TopicReader reader, TopicPartition source) {
+      this.reader = reader;
       this.source = source;
-      this.end = end(consumer, source);
+      this.end = reader.end(source);
     }
 
     /** To renew the lease, the filter skips the rows that have changed since; the sink has them. */
     Lease lease(LiveRowFilter filter) {
       if (LateWriteGuard.needsRenewal(readAt, clock.instant())) {
         readAt = clock.instant();
-        end = readForwards(consumer, source, end, filter::of);
+        end = readForwards(reader, source, end, filter::of);
       }
       return Lease.at(readAt);
     }
@@ -162,11 +157,11 @@ record TopicHistory(
   /** The newest rows in all partitions of a partition's table, newest first. */
   List<Witness> newest(TablePartition of) {
     List<Witness> newest = new ArrayList<>();
-    try (var consumer = consumer()) {
+    try (var reader = reader()) {
       for (int number = 0; number < of.partitions(); number++) {
         Lease lease = Lease.at(clock.instant());
         var partition = new TablePartition(of.table(), number, of.partitions(), true, true, lease);
-        lastRows(consumer, inKafka(partition))
+        lastRows(reader, inKafka(partition))
             .forEach(row -> newest.add(new Witness(partition, row)));
         newest.sort(Witness.NEWEST_FIRST);
         newest.subList(Math.min(MAX_WITNESSES, newest.size()), newest.size()).clear();
@@ -175,15 +170,14 @@ record TopicHistory(
     return newest;
   }
 
-  private static List<RowChange> lastRows(
-      KafkaConsumer<byte[], byte[]> consumer, TopicPartition source) {
+  private static List<RowChange> lastRows(TopicReader reader, TopicPartition source) {
     Set<RowKey> seen = new HashSet<>();
     var filter = new LiveRowFilter(seen::add);
     List<RowChange> rows = new ArrayList<>();
     readBackwards(
-        consumer,
+        reader,
         source,
-        end(consumer, source),
+        reader.end(source),
         MAX_WITNESSES,
         filter,
         records -> {
@@ -204,46 +198,35 @@ record TopicHistory(
     var later = new LaterDeletions(rows);
     TopicPartition source = inKafka(partition);
     long first = rows.stream().mapToLong(RowChange::offset).min().orElse(Long.MAX_VALUE);
-    try (var consumer = consumer()) {
-      readForwards(consumer, source, Math.max(first, begin(consumer, source)), later::add);
+    try (var reader = reader()) {
+      readForwards(reader, source, Math.max(first, reader.start(source)), later::add);
     }
     return later.deletions();
   }
 
   /** Passes each record from an offset on to a visitor, and returns the end. */
   private static long readForwards(
-      KafkaConsumer<byte[], byte[]> consumer,
-      TopicPartition source,
-      long from,
-      Consumer<PartitionBatch> visitor) {
-    long end = end(consumer, source);
-    PartitionScan.scan(
-        consumer,
-        source,
-        from,
-        end,
-        record -> {
-          visitor.accept(PartitionBatch.of(List.of(record)));
-          return true;
-        });
+      TopicReader reader, TopicPartition source, long from, Consumer<PartitionBatch> visitor) {
+    long end = reader.end(source);
+    reader.read(source, from, end, record -> visitor.accept(PartitionBatch.of(List.of(record))));
     return end;
   }
 
   /** Passes windows of records to a visitor, until it returns false or the rest is swept. */
   private static void readBackwards(
-      KafkaConsumer<byte[], byte[]> consumer,
+      TopicReader reader,
       TopicPartition source,
       long from,
       long firstSize,
       LiveRowFilter filter,
       Predicate<List<ConsumerRecord<byte[], byte[]>>> visitor) {
-    long begin = begin(consumer, source);
+    long begin = reader.start(source);
     long end = from;
     long size = firstSize;
     boolean more = true;
     while (more && end > Math.max(begin, filter.swept())) {
       var window = new Window(Math.max(begin, end - size));
-      PartitionScan.scan(consumer, source, window.start, end, window::add);
+      reader.scan(source, window.start, end, window::add);
       more = visitor.test(List.copyOf(window.records));
       // Compaction leaves long gaps between offsets, and rows can be large.
       size = (end - window.start) * (window.isSparse() ? 2 : 1);
@@ -251,16 +234,8 @@ record TopicHistory(
     }
   }
 
-  private KafkaConsumer<byte[], byte[]> consumer() {
-    return kafka.consumer("byssus-sink-rewrite", SETTINGS);
-  }
-
-  private static long begin(KafkaConsumer<?, ?> consumer, TopicPartition source) {
-    return consumer.beginningOffsets(List.of(source)).get(source);
-  }
-
-  private static long end(KafkaConsumer<?, ?> consumer, TopicPartition source) {
-    return consumer.endOffsets(List.of(source)).get(source);
+  private TopicReader reader() {
+    return new TopicReader(kafka, "byssus-sink-rewrite");
   }
 
   /** The last records of a range of offsets, as many as the limits allow. */

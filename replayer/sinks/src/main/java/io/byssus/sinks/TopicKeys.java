@@ -1,33 +1,30 @@
 package io.byssus.sinks;
 
-import io.byssus.replayer.PartitionScan;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.TopicReader;
 import io.byssus.tables.ControlRecords;
 import io.byssus.tables.RowKey;
 import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 
 /** Lists the keys of all records in a table's topic, including deletions. Not thread-safe. */
 final class TopicKeys implements AutoCloseable {
   private static final int PAGE = 5_000;
 
-  private final KafkaConsumer<byte[], byte[]> consumer;
+  private final TopicReader reader;
   private final String topic;
   private int partition = -1;
   private long next;
   private long end;
 
   TopicKeys(KafkaClients kafka, String topic) {
-    this.consumer = kafka.consumer("byssus-verification", Map.of("fetch.max.wait.ms", 10));
+    this.reader = new TopicReader(kafka, "byssus-verification");
     this.topic = topic;
   }
 
   int partitions() {
-    return consumer.partitionsFor(topic).size();
+    return reader.partitions(topic).size();
   }
 
   /** The next keys; empty at the end. */
@@ -35,8 +32,7 @@ final class TopicKeys implements AutoCloseable {
     Set<RowKey> keys = new HashSet<>();
     while (keys.isEmpty() && (next < end || advance())) {
       boolean ended =
-          PartitionScan.scan(
-              consumer,
+          reader.scan(
               new TopicPartition(topic, partition),
               next,
               end,
@@ -58,13 +54,13 @@ final class TopicKeys implements AutoCloseable {
     }
     partition++;
     var current = new TopicPartition(topic, partition);
-    next = consumer.beginningOffsets(List.of(current)).get(current);
-    end = consumer.endOffsets(List.of(current)).get(current);
+    next = reader.start(current);
+    end = reader.end(current);
     return true;
   }
 
   @Override
   public void close() {
-    consumer.close();
+    reader.close();
   }
 }

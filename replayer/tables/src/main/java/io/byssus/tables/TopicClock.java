@@ -3,16 +3,15 @@ package io.byssus.tables;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.RecordsAhead;
+import io.byssus.runtime.kafka.TopicReader;
 import io.byssus.runtime.kafka.Topics;
 import java.time.Clock;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
@@ -196,26 +195,14 @@ public final class TopicClock {
   }
 
   private List<TopicPartition> reached() {
-    Map<TopicPartition, Long> done = topics.committed(stages.get(stage).group());
-    // A partition without a committed offset counts as unread, also until an expired one is
-    // restored.
-    List<TopicPartition> unread =
-        left.keySet().stream().filter(partition -> !done.containsKey(partition)).toList();
-    done.putAll(topics.offsets(unread, OffsetSpec.earliest()));
-    List<TopicPartition> reached = new ArrayList<>();
-    List<TopicPartition> behind = new ArrayList<>();
-    for (Map.Entry<TopicPartition, Long> end : left.entrySet()) {
-      long next = done.get(end.getKey());
-      if (next >= end.getValue() || ahead.none(end.getKey(), next, end.getValue())) {
-        reached.add(end.getKey());
-      } else {
-        behind.add(end.getKey());
-      }
-    }
+    Map<TopicPartition, Long> behind = TopicReader.behind(topics, group(), left);
+    behind
+        .entrySet()
+        .removeIf(next -> ahead.none(next.getKey(), next.getValue(), left.get(next.getKey())));
     // The backlog of a slow or stopped application keeps growing.
     boolean outdated = !behind.isEmpty() && clock.millis() - asked > MAX_ENDS_AGE_MILLIS;
-    Map<TopicPartition, Long> ends = outdated ? topics.ends(behind) : left;
-    lag = behind.stream().mapToLong(partition -> ends.get(partition) - done.get(partition)).sum();
-    return reached;
+    Map<TopicPartition, Long> ends = outdated ? topics.ends(behind.keySet()) : left;
+    lag = behind.keySet().stream().mapToLong(one -> ends.get(one) - behind.get(one)).sum();
+    return left.keySet().stream().filter(partition -> !behind.containsKey(partition)).toList();
   }
 }

@@ -6,6 +6,7 @@ import io.byssus.model.ErrorCode;
 import io.byssus.proto.internal.v1.Cluster;
 import io.byssus.proto.internal.v1.LogIdentity;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.TopicReader;
 import io.byssus.runtime.kafka.Topics;
 import java.time.Clock;
 import java.time.Duration;
@@ -14,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
-import java.util.function.LongSupplier;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -32,20 +32,18 @@ import org.apache.kafka.common.TopicPartition;
 public final class LogProvisioner {
   private static final Duration CALL_LIMIT = Duration.ofSeconds(15);
   private static final Duration REQUEST_LIMIT = Duration.ofSeconds(5);
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(20);
   private static final String CLIENT_ID = "byssus-control-plane";
 
   private final KafkaClients clients;
   private final Map<String, String> properties;
   private final Clock clock;
-  private final LongSupplier nanos;
 
   /** Works on a Kafka cluster, with further settings for its clients. */
-  public LogProvisioner(
-      String bootstrap, Map<String, String> properties, Clock clock, LongSupplier nanos) {
+  public LogProvisioner(String bootstrap, Map<String, String> properties, Clock clock) {
     this.clients = new KafkaClients(bootstrap);
     this.properties = properties;
     this.clock = clock;
-    this.nanos = nanos;
   }
 
   /** Where Kafka is said to be. */
@@ -62,7 +60,7 @@ public final class LogProvisioner {
   public LogIdentity provision(Cluster cluster) throws InterruptedException {
     try (Topics kafka = topics(cluster)) {
       LogTopics topics = new LogTopics(kafka, cluster);
-      LogStart start = new LogStart(cluster, clock, nanos);
+      LogStart start = new LogStart(cluster, clock);
       // Before anything is changed; and again after, as anyone may have written meanwhile.
       Optional<TopicDescription> leftOver = checkPresent(topics, start);
       if (leftOver.isPresent()) {
@@ -113,7 +111,7 @@ public final class LogProvisioner {
       Cluster cluster = wanted.toBuilder().setLogReplicationFactor(copies).build();
       LogTopics topics = new LogTopics(kafka, cluster);
       if (topics.find().isPresent()) {
-        checkPresent(topics, new LogStart(cluster, clock, nanos));
+        checkPresent(topics, new LogStart(cluster, clock));
       } else {
         topics.checkCreatable();
       }
@@ -168,8 +166,8 @@ public final class LogProvisioner {
       check(ranges, start);
       return Optional.empty();
     }
-    try (Consumer<byte[], byte[]> consumer = consumer(Map.of())) {
-      if (!start.isAllThereIs(ranges, consumer)) {
+    try (TopicReader reader = reader()) {
+      if (!start.isAllThereIs(ranges, reader)) {
         throw topics.misfit(present.get());
       }
     }
@@ -178,8 +176,8 @@ public final class LogProvisioner {
 
   private Map<TopicPartition, OffsetRange> check(
       Map<TopicPartition, OffsetRange> ranges, LogStart start) {
-    try (Consumer<byte[], byte[]> consumer = consumer(Map.of())) {
-      start.checkWritten(ranges, consumer);
+    try (TopicReader reader = reader()) {
+      start.checkWritten(ranges, reader);
     }
     return ranges;
   }
@@ -217,13 +215,22 @@ public final class LogProvisioner {
 
   /** A new consumer without a group, with some settings replaced. */
   public Consumer<byte[], byte[]> consumer(Map<String, Object> replaced) {
+    Map<String, Object> settings = consumerSettings();
+    settings.putAll(replaced);
+    return clients.consumer(CLIENT_ID, settings);
+  }
+
+  private TopicReader reader() {
+    return new TopicReader(clients, CLIENT_ID, READ_TIMEOUT, consumerSettings());
+  }
+
+  private Map<String, Object> consumerSettings() {
     Map<String, Object> settings = settings(CALL_LIMIT);
     settings.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "none");
     settings.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_uncommitted");
     settings.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
     settings.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 1_000);
-    settings.putAll(replaced);
-    return clients.consumer(CLIENT_ID, settings);
+    return settings;
   }
 
   /** A new producer, with some settings replaced. */

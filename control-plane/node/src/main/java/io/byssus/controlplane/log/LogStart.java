@@ -9,8 +9,8 @@ import io.byssus.model.Formats;
 import io.byssus.proto.internal.v1.Cluster;
 import io.byssus.proto.log.v1.IncarnationStart;
 import io.byssus.proto.log.v1.LogRecord;
+import io.byssus.runtime.kafka.TopicReader;
 import java.time.Clock;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,8 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import java.util.function.LongSupplier;
-import org.apache.kafka.clients.consumer.Consumer;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -37,26 +36,24 @@ import org.apache.kafka.common.TopicPartition;
  * attempt adds a second one of the same incarnation, which readers take for a repeat.
  */
 final class LogStart {
-  private static final Duration POLL = Duration.ofMillis(200);
-  private static final Duration READ_LIMIT = Duration.ofSeconds(20);
+  private static final String NO_START =
+      "does not begin with the record that identifies a Byssus log";
 
   private final Cluster cluster;
   private final Clock clock;
-  private final LongSupplier nanos;
 
-  LogStart(Cluster cluster, Clock clock, LongSupplier nanos) {
+  LogStart(Cluster cluster, Clock clock) {
     this.cluster = cluster;
     this.clock = clock;
-    this.nanos = nanos;
   }
 
   /**
    * Checks the partitions that hold something.
    *
    * @throws ByssusException {@link ErrorCode#LOG_REFUSED} where one does not begin with this
-   *     cluster's record; {@link ErrorCode#LOG_UNAVAILABLE} where it could not be read in time
+   *     cluster's record
    */
-  void checkWritten(Map<TopicPartition, OffsetRange> ranges, Consumer<byte[], byte[]> consumer) {
+  void checkWritten(Map<TopicPartition, OffsetRange> ranges, TopicReader reader) {
     Set<TopicPartition> unread = new HashSet<>();
     ranges.forEach(
         (partition, range) -> {
@@ -67,35 +64,25 @@ final class LogStart {
             unread.add(partition);
           }
         });
-    if (unread.isEmpty()) {
-      return;
-    }
-    consumer.assign(unread);
-    consumer.seekToBeginning(unread);
-    long end = nanos.getAsLong() + READ_LIMIT.toNanos();
-    while (!unread.isEmpty()) {
-      for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL)) {
-        TopicPartition partition = new TopicPartition(record.topic(), record.partition());
-        if (unread.remove(partition)) {
-          checkFirst(partition, record);
-          consumer.pause(List.of(partition));
-        }
-      }
-      if (nanos.getAsLong() - end > 0) {
-        throw new ByssusException(
-            ErrorCode.LOG_UNAVAILABLE,
-            "timed out reading the first record of these Kafka partitions of the log: " + unread);
-      }
+    reader.read(
+        Map.of(),
+        unread.stream().collect(Collectors.toMap(partition -> partition, partition -> 1L)),
+        first -> {
+          var partition = new TopicPartition(first.topic(), first.partition());
+          checkFirst(partition, first);
+          unread.remove(partition);
+        });
+    if (!unread.isEmpty()) {
+      // Compaction has removed the first record.
+      throw refused(unread.iterator().next(), NO_START);
     }
   }
 
   /**
    * Whether a log was begun for this cluster and holds no data: it can go without a loss. Servers
    * may have left marks of time in it.
-   *
-   * @throws ByssusException {@link ErrorCode#LOG_UNAVAILABLE} where it could not be read in time
    */
-  boolean isAllThereIs(Map<TopicPartition, OffsetRange> ranges, Consumer<byte[], byte[]> consumer) {
+  boolean isAllThereIs(Map<TopicPartition, OffsetRange> ranges, TopicReader reader) {
     Map<TopicPartition, Long> unread = new HashMap<>();
     for (Map.Entry<TopicPartition, OffsetRange> each : ranges.entrySet()) {
       if (each.getValue().start() != 0) {
@@ -109,26 +96,8 @@ final class LogStart {
       // Nothing says whose it is.
       return false;
     }
-    consumer.assign(unread.keySet());
-    consumer.seekToBeginning(unread.keySet());
-    long end = nanos.getAsLong() + READ_LIMIT.toNanos();
-    while (!unread.isEmpty()) {
-      for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL)) {
-        if (!isStart(record) && (record.offset() == 0 || !isMark(record))) {
-          return false;
-        }
-        TopicPartition partition = new TopicPartition(record.topic(), record.partition());
-        if (record.offset() + 1 >= unread.getOrDefault(partition, 0L)) {
-          unread.remove(partition);
-        }
-      }
-      if (nanos.getAsLong() - end > 0) {
-        throw new ByssusException(
-            ErrorCode.LOG_UNAVAILABLE,
-            "timed out reading these Kafka partitions of the log: " + unread.keySet());
-      }
-    }
-    return true;
+    return reader.scan(
+        Map.of(), unread, record -> isStart(record) || (record.offset() > 0 && isMark(record)));
   }
 
   private boolean isStart(ConsumerRecord<byte[], byte[]> record) {
@@ -159,8 +128,8 @@ final class LogStart {
         read(first)
             .orElseThrow(() -> refused(partition, "does not begin with a Byssus record"))
             .getIncarnationStart();
-    if (first.offset() != 0 || start.getIncarnation() == 0) {
-      throw refused(partition, "does not begin with the record that identifies a Byssus log");
+    if (start.getIncarnation() == 0) {
+      throw refused(partition, NO_START);
     }
     if (!isOurs(start)) {
       throw refused(

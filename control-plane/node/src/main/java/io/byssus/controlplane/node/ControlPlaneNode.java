@@ -141,7 +141,7 @@ public final class ControlPlaneNode implements AutoCloseable {
         new Leadership(group, state, halt, config.lease(), clock, nanos, watches::furthest);
     node.closeAtStop("members", members).start(group, leadership, watches, clock);
     LogProvisioner kafka =
-        new LogProvisioner(config.kafkaBootstrap(), config.kafkaProperties(), clock, nanos);
+        new LogProvisioner(config.kafkaBootstrap(), config.kafkaProperties(), clock);
     ReleaseSurvey releases =
         node.closeAtStop(
             "release survey",

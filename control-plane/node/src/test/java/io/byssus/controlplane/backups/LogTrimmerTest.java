@@ -41,9 +41,7 @@ final class LogTrimmerTest {
     TestLeader cluster = new TestLeader(directory);
     try (StockBrokers brokers = new StockBrokers(directory);
         Topics topics = new KafkaClients(brokers.bootstrapServers()).topics("places")) {
-      var kafka =
-          new LogProvisioner(
-              brokers.bootstrapServers(), Map.of(), Clock.systemUTC(), System::nanoTime);
+      var kafka = new LogProvisioner(brokers.bootstrapServers(), Map.of(), Clock.systemUTC());
       createLog(cluster, topics, kafka);
       var trimmer = new LogTrimmer(cluster.leader, CONFIG, kafka, cluster.health);
       var placement =

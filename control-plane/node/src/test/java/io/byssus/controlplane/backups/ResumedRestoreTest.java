@@ -205,8 +205,7 @@ final class ResumedRestoreTest {
   private void restart() {
     group.state = ControlPlaneState.of(group.state.toSnapshot());
     group.newTerm();
-    var log =
-        new LogProvisioner(kafka.bootstrapServers(), Map.of(), Clock.systemUTC(), System::nanoTime);
+    var log = new LogProvisioner(kafka.bootstrapServers(), Map.of(), Clock.systemUTC());
     restore =
         new ClusterRestore(
             group.leader, config, store, log, directory.resolve("buffer"), () -> commonFormat);

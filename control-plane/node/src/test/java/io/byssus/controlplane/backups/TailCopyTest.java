@@ -56,9 +56,7 @@ final class TailCopyTest {
   @BeforeAll
   static void startKafka() throws Exception {
     broker = EmbeddedKafka.start(kafkaDirectory);
-    kafka =
-        new LogProvisioner(
-            broker.bootstrapServers(), Map.of(), Clock.systemUTC(), System::nanoTime);
+    kafka = new LogProvisioner(broker.bootstrapServers(), Map.of(), Clock.systemUTC());
   }
 
   @AfterAll

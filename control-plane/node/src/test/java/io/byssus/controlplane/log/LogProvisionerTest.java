@@ -59,7 +59,7 @@ final class LogProvisionerTest {
   private static Admin admin;
 
   private final LogProvisioner provisioner =
-      new LogProvisioner(kafka.bootstrapServers(), Map.of(), Clock.systemUTC(), System::nanoTime);
+      new LogProvisioner(kafka.bootstrapServers(), Map.of(), Clock.systemUTC());
 
   @BeforeAll
   static void startKafka() throws Exception {

@@ -58,8 +58,7 @@ final class LogSettingsTaskTest {
     kafka = EmbeddedKafka.start(directory);
     connected = KafkaAdmin.connect(kafka.bootstrapServers());
     admin = connected.client();
-    provisioner =
-        new LogProvisioner(kafka.bootstrapServers(), Map.of(), Clock.systemUTC(), System::nanoTime);
+    provisioner = new LogProvisioner(kafka.bootstrapServers(), Map.of(), Clock.systemUTC());
     Cluster wanted =
         Cluster.newBuilder()
             .setName("kept")

@@ -2,21 +2,24 @@ package io.byssus.runtime.kafka;
 
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
 
 /**
  * Checks whether a group whose offset stays before the end of a partition has records to read. A
  * partition may end with transaction markers and aborted records, which no consumer receives, so a
- * group that was restarted there never commits the end offset. Not thread-safe.
+ * group that was restarted there never commits the end offset. Unlike {@link
+ * TopicReader#hasPassed}, it suits periodic checks: it scans rarely, and does not wait for open
+ * transactions. Not thread-safe.
  */
 public final class RecordsAhead {
   /** A group that has records to process commits more often than this. */
   private static final long SCAN_DELAY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private static final Duration SCAN_TIMEOUT = Duration.ofSeconds(2);
+  private static final Map<String, Integer> SETTINGS = Map.of("max.poll.records", 1);
 
   private final KafkaClients kafka;
   private final Map<TopicPartition, Scan> scans = new HashMap<>();
@@ -71,15 +74,12 @@ public final class RecordsAhead {
   }
 
   private void read(TopicPartition partition, Scan scan, long end) {
-    // If Kafka has deleted the offset, the consumer starts at the earliest one.
-    try (var consumer = kafka.consumer("byssus-progress", Map.of("max.poll.records", 1))) {
-      consumer.assign(List.of(partition));
-      consumer.seek(partition, scan.emptyTo);
-      long deadline = System.nanoTime() + SCAN_TIMEOUT.toNanos();
-      while (!scan.found && scan.emptyTo < end && System.nanoTime() - deadline < 0) {
-        scan.found = !consumer.poll(Duration.ofMillis(100)).isEmpty();
-        scan.emptyTo = scan.found ? scan.emptyTo : consumer.position(partition);
-      }
+    try (var reader = new TopicReader(kafka, "byssus-progress", SCAN_TIMEOUT, SETTINGS)) {
+      scan.found = !reader.scan(partition, scan.emptyTo, end, record -> false);
+      scan.emptyTo = scan.found ? scan.emptyTo : end;
+    } catch (TimeoutException e) {
+      // A transaction is open or the leader is lost, so the result stays unknown until a later
+      // scan.
     }
   }
 }

@@ -2,8 +2,8 @@ package io.byssus.bench.stage;
 
 import io.byssus.client.Key;
 import io.byssus.client.signals.SignalQuery;
-import io.byssus.replayer.PartitionScan;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.TopicReader;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.spec.SignalKey;
 import java.time.Clock;
@@ -191,7 +191,7 @@ public final class StatefulDefinition {
   public double changelogBytesPerEvent(int count) throws Exception {
     KafkaClients kafka = new KafkaClients(cluster.kafka());
     try (Topics topics = kafka.topics("bench");
-        var reader = kafka.consumer("bench-changelog", Map.of())) {
+        var reader = new TopicReader(kafka, "bench-changelog")) {
       List<TopicPartition> changelogs =
           topics.names().stream()
               .filter(
@@ -202,20 +202,13 @@ public final class StatefulDefinition {
       events.write(count);
       awaitReadable(events.count());
       LongAdder bytes = new LongAdder();
-      topics
-          .ends(changelogs)
-          .forEach(
-              (partition, end) ->
-                  PartitionScan.scan(
-                      reader,
-                      partition,
-                      before.get(partition),
-                      end,
-                      record -> {
-                        bytes.add(record.serializedKeySize());
-                        bytes.add(Math.max(0, record.serializedValueSize()));
-                        return true;
-                      }));
+      reader.read(
+          before,
+          topics.ends(changelogs),
+          record -> {
+            bytes.add(record.serializedKeySize());
+            bytes.add(Math.max(0, record.serializedValueSize()));
+          });
       return bytes.doubleValue() / count;
     }
   }

@@ -11,8 +11,8 @@ import io.byssus.client.StoredRecord;
 import io.byssus.client.admin.Quota;
 import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.client.definitions.GenerationState;
-import io.byssus.replayer.PartitionScan;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.TopicReader;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.systemtests.TestCluster;
 import java.io.IOException;
@@ -272,14 +272,11 @@ final class InheritedSignals {
   private Set<String> resultKeys(String name) {
     String topic = "test.signals.%1$s.%2$d.results.%1$s".formatted(name, current(name).number());
     List<String> keys = new ArrayList<>();
-    try (Topics topics = kafka().topics("test");
-        var reader = kafka().consumer("results", Map.of("fetch.max.wait.ms", 10))) {
-      reader
-          .endOffsets(topics.partitions(topic))
-          .forEach(
-              (partition, end) ->
-                  PartitionScan.scan(
-                      reader, partition, 0, end, one -> keys.add(new String(one.key(), UTF_8))));
+    try (var reader = new TopicReader(kafka(), "results")) {
+      reader.read(
+          Map.of(),
+          reader.ends(reader.partitions(topic)),
+          one -> keys.add(new String(one.key(), UTF_8)));
     }
     keys.removeIf(key -> !key.startsWith("{\"user\":"));
     return new HashSet<>(keys);

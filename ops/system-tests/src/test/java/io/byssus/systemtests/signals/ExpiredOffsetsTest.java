@@ -18,8 +18,8 @@ import io.byssus.cluster.LocalClusterConfig;
 import io.byssus.cluster.NodeRole;
 import io.byssus.kafka.EmbeddedKafka;
 import io.byssus.proto.mergequeue.v1.QueueEvent;
-import io.byssus.replayer.PartitionScan;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.TopicReader;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.systemtests.Retryable;
 import io.byssus.tables.ControlRecords;
@@ -204,13 +204,9 @@ final class ExpiredOffsetsTest {
   }
 
   private List<byte[]> keys(String topic) {
-    KafkaClients kafka = kafka();
     List<byte[]> keys = new ArrayList<>();
-    try (Topics topics = kafka.topics("local");
-        var reader = kafka.consumer("test", Map.of("fetch.max.wait.ms", 10))) {
-      topics
-          .ends(topics.partitions(topic))
-          .forEach((p, end) -> PartitionScan.scan(reader, p, 0, end, r -> keys.add(r.key())));
+    try (var reader = new TopicReader(kafka(), "test")) {
+      reader.scanAll(reader.partitions(topic), record -> keys.add(record.key()));
     }
     return keys;
   }

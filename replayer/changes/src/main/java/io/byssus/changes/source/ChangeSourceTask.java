@@ -116,8 +116,7 @@ public final class ChangeSourceTask extends SourceTask {
             });
     out = new TopicRecords(topics, status);
     stream = ChangeStream.partition(config);
-    String requestsTopic = topics.requests();
-    requests = new RequestReader(clients.consumer(requestsTopic, kafka), requestsTopic);
+    requests = new RequestReader(clients, kafka, topics.requests());
     probes = new ProbeReader(clients.consumer(names.probes(), kafka), topics.probes());
     var history = new ColumnHistoryTopic(clients, kafka, names);
     withheld = new WithheldTables(server, stream, context.offsetStorageReader(), topics, history);

@@ -4,19 +4,17 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.byssus.expressions.JsonValues;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.TopicReader;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeTopics;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.data.Schema;
-import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
 
 /**
@@ -26,7 +24,6 @@ import org.apache.kafka.connect.source.SourceRecord;
 final class ColumnHistoryTopic {
   private static final byte[] KEY = "history".getBytes(UTF_8);
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
-  private static final Duration POLL_TIMEOUT = Duration.ofMillis(200);
 
   private final KafkaClients clients;
   private final Map<String, Object> settings;
@@ -72,22 +69,11 @@ final class ColumnHistoryTopic {
     Map<String, Object> uncommitted = new HashMap<>(settings);
     // An aborted history is valid too, and an open transaction must not delay a new generation.
     uncommitted.put("isolation.level", "read_uncommitted");
-    try (KafkaConsumer<byte[], byte[]> consumer = clients.consumer(topic, uncommitted)) {
-      consumer.assign(List.of(partition));
-      consumer.seekToBeginning(List.of(partition));
-      long deadline = System.nanoTime() + READ_TIMEOUT.toNanos();
-      long end = consumer.endOffsets(List.of(partition), READ_TIMEOUT).get(partition);
-      byte[] last = null;
-      while (consumer.position(partition, READ_TIMEOUT) < end) {
-        if (System.nanoTime() - deadline > 0) {
-          throw new ConnectException("timed out reading the Kafka topic " + topic);
-        }
-        for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL_TIMEOUT)) {
-          last = record.value();
-        }
-      }
-      return Optional.ofNullable(last);
+    var last = new AtomicReference<byte[]>();
+    try (var reader = new TopicReader(clients, topic, READ_TIMEOUT, uncommitted)) {
+      reader.read(partition, 0, reader.end(partition), record -> last.set(record.value()));
     }
+    return Optional.ofNullable(last.get());
   }
 
   private Topics topics() {

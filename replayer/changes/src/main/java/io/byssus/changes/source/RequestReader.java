@@ -2,6 +2,8 @@ package io.byssus.changes.source;
 
 import io.byssus.changes.database.ChangeStream;
 import io.byssus.changes.source.TopicRecords.Position;
+import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.TopicReader;
 import io.byssus.tables.SnapshotRequest;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -40,8 +42,9 @@ final class RequestReader implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(RequestReader.class);
   private static final String NEXT_REQUEST = "next_request";
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-  private static final Duration FIRST_LOOK = Duration.ofSeconds(10);
 
+  private final KafkaClients kafka;
+  private final Map<String, Object> settings;
   private final KafkaConsumer<byte[], byte[]> consumer;
   private final TopicPartition partition;
   private long lookedAt;
@@ -65,22 +68,24 @@ final class RequestReader implements AutoCloseable {
     return ChangeStream.partition(stream, "requests", "snapshots");
   }
 
-  /** Takes ownership of the consumer. */
-  RequestReader(KafkaConsumer<byte[], byte[]> consumer, String topic) {
-    this.consumer = consumer;
+  RequestReader(KafkaClients kafka, Map<String, Object> settings, String topic) {
+    this.kafka = kafka;
+    this.settings = settings;
+    consumer = kafka.consumer(topic, settings);
     partition = new TopicPartition(topic, 0);
     consumer.assign(List.of(partition));
   }
 
   /** Returns the existing requests from an offset on. {@link #poll} continues after them. */
   List<Read> from(long offset) {
-    consumer.seek(partition, offset);
-    position = offset;
-    long end = consumer.endOffsets(List.of(partition), FIRST_LOOK).get(partition);
     List<Read> all = new ArrayList<>();
-    while (consumer.position(partition, FIRST_LOOK) < end) {
-      read(FIRST_LOOK, all);
+    try (var reader =
+        new TopicReader(kafka, partition + ".backlog", TopicReader.DEFAULT_TIMEOUT, settings)) {
+      long end = reader.end(partition);
+      reader.read(partition, offset, end, record -> parse(record, all));
+      position = Math.max(offset, end);
     }
+    consumer.seek(partition, position);
     return all;
   }
 
@@ -89,7 +94,9 @@ final class RequestReader implements AutoCloseable {
     List<Read> news = new ArrayList<>();
     if (System.nanoTime() - lookedAt > PAUSE_NANOS) {
       lookedAt = System.nanoTime();
-      read(Duration.ZERO, news);
+      ConsumerRecords<byte[], byte[]> records = consumer.poll(Duration.ZERO);
+      records.nextOffsets().values().forEach(next -> position = next.offset());
+      records.forEach(record -> parse(record, news));
     }
     return news;
   }
@@ -99,20 +106,16 @@ final class RequestReader implements AutoCloseable {
     return position;
   }
 
-  private void read(Duration limit, List<Read> requests) {
-    ConsumerRecords<byte[], byte[]> records = consumer.poll(limit);
-    records.nextOffsets().values().forEach(next -> position = next.offset());
-    for (ConsumerRecord<byte[], byte[]> record : records) {
-      try {
-        String key = record.key() == null ? "" : new String(record.key(), StandardCharsets.UTF_8);
-        requests.add(new Read(SnapshotRequest.fromJson(record.value()), record.offset() + 1, key));
-      } catch (IllegalArgumentException e) {
-        log.warn(
-            "Skipping an invalid snapshot request in {} at offset {}: {}",
-            partition,
-            record.offset(),
-            e.getMessage());
-      }
+  private void parse(ConsumerRecord<byte[], byte[]> record, List<Read> requests) {
+    try {
+      String key = record.key() == null ? "" : new String(record.key(), StandardCharsets.UTF_8);
+      requests.add(new Read(SnapshotRequest.fromJson(record.value()), record.offset() + 1, key));
+    } catch (IllegalArgumentException e) {
+      log.warn(
+          "Skipping an invalid snapshot request in {} at offset {}: {}",
+          partition,
+          record.offset(),
+          e.getMessage());
     }
   }
 

@@ -7,6 +7,7 @@ import com.google.common.primitives.Ints;
 import com.google.common.primitives.Longs;
 import io.byssus.changes.database.Row;
 import io.byssus.replayer.TemporaryStore;
+import io.byssus.runtime.kafka.TopicReader;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ControlRecords;
 import io.byssus.tables.RowKey;
@@ -71,6 +72,9 @@ final class TopicKeyIndex implements TopicKeys, AutoCloseable {
   private final Map<TopicPartition, Partition> partitions = new HashMap<>();
   private Consumer<byte[], byte[]> consumer;
   private TemporaryStore store;
+
+  /** The time spent in polls since a position last advanced. */
+  private long stalledNanos;
 
   /**
    * Creates an index that uses no resources before its first request.
@@ -152,10 +156,27 @@ final class TopicKeyIndex implements TopicKeys, AutoCloseable {
         consumer.assign(behind);
         behind.forEach(name -> consumer.seek(name, partitions.get(name).next));
       }
-      for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL_TIMEOUT)) {
-        apply(record);
-      }
-      behind.forEach(name -> partitions.get(name).next = consumer.position(name));
+      poll(behind);
+    }
+  }
+
+  /** A {@link TopicReader} would discard its fetched records after each of these short reads. */
+  private void poll(Set<TopicPartition> behind) throws IOException {
+    long start = System.nanoTime();
+    for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL_TIMEOUT)) {
+      apply(record);
+    }
+    boolean advanced = false;
+    for (TopicPartition name : behind) {
+      Partition partition = partitions.get(name);
+      long position = consumer.position(name);
+      advanced |= position > partition.next;
+      partition.next = position;
+    }
+    stalledNanos = advanced ? 0 : stalledNanos + System.nanoTime() - start;
+    if (stalledNanos > TopicReader.DEFAULT_TIMEOUT.toNanos()) {
+      stalledNanos = 0;
+      throw new IllegalStateException("timed out reading the Kafka partitions " + behind);
     }
   }
 

@@ -1,7 +1,9 @@
 package io.byssus.changes.verify;
 
 import io.byssus.changes.database.DatabaseException;
+import io.byssus.runtime.Await;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.TopicReader;
 import io.byssus.sinks.UnchangedRows;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.RowKey;
@@ -19,8 +21,6 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -29,7 +29,7 @@ import org.apache.kafka.common.TopicPartition;
  * has all of that. For one thread.
  */
 final class TopicWindow implements ChangeWindow, AutoCloseable {
-  private static final Duration POLL = Duration.ofMillis(200);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
   private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final long FIRST_WAIT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -40,13 +40,17 @@ final class TopicWindow implements ChangeWindow, AutoCloseable {
   private final String group;
   private final TopicPartition requestsPartition;
 
-  // Most tables have nothing to be judged: connected when it first begins.
-  private KafkaConsumer<byte[], byte[]> changes;
-  private KafkaConsumer<byte[], byte[]> requests;
-  private List<TopicPartition> partitions;
+  private final TopicReader changes;
+  private final TopicReader requests;
 
+  /** The next offset to read in each partition of the table's topic. */
+  private Map<TopicPartition, Long> positions = Map.of();
+
+  private long nextRequest;
   private UnchangedRows unchanged = new UnchangedRows(Set.of());
   private String watermark = "";
+
+  /** The offset after the watermark in each partition in which it was found. */
   private final Map<TopicPartition, Long> watermarks = new HashMap<>();
 
   /**
@@ -67,33 +71,26 @@ final class TopicWindow implements ChangeWindow, AutoCloseable {
     this.waits = waits;
     this.group = group;
     this.requestsPartition = new TopicPartition(topics.requests(), 0);
-  }
-
-  private void open() {
-    // Only reads what the group has committed, and never joins it.
-    changes = consumer("group.id", group);
+    this.changes = reader("read_committed");
     // A request may lie there before the transaction that it belongs to is known to have ended.
-    requests = consumer("isolation.level", "read_uncommitted");
-    partitions =
-        changes.partitionsFor(topics.topic(table)).stream()
-            .map(p -> new TopicPartition(p.topic(), p.partition()))
-            .toList();
-    changes.assign(partitions);
-    requests.assign(List.of(requestsPartition));
+    this.requests = reader("read_uncommitted");
   }
 
-  private KafkaConsumer<byte[], byte[]> consumer(String setting, String value) {
-    return kafka.consumer(
-        "byssus-verification", Map.of(setting, value, "max.partition.fetch.bytes", 512 * 1024));
+  private TopicReader reader(String isolation) {
+    return new TopicReader(
+        kafka,
+        "byssus-verification",
+        TopicReader.DEFAULT_TIMEOUT,
+        Map.of("isolation.level", isolation, "max.partition.fetch.bytes", 512 * 1024));
   }
 
   @Override
   public void begin(Set<RowKey> rows) {
-    if (changes == null) {
-      open();
-    }
     unchanged = new UnchangedRows(rows);
-    changes.endOffsets(partitions).forEach(changes::seek);
+    positions = changes.ends(changes.partitions(topics.topic(table)));
+    if (positions.isEmpty()) {
+      throw new IllegalStateException("Kafka topic " + topics.topic(table) + " was not found");
+    }
   }
 
   @Override
@@ -101,12 +98,12 @@ final class TopicWindow implements ChangeWindow, AutoCloseable {
     waits.accept("waiting for change source " + topics.source() + " to catch up");
     watermark = UUID.randomUUID().toString();
     watermarks.clear();
-    long asked = ask();
-    requests.seek(requestsPartition, asked + 1);
+    nextRequest = ask() + 1;
     long wait = FIRST_WAIT_NANOS;
     long askAgain = System.nanoTime() + wait;
     long look = System.nanoTime() + LOOK_NANOS;
-    while (watermarks.size() < partitions.size()) {
+    while (watermarks.size() < positions.size()) {
+      Await.pause(POLL_INTERVAL);
       read();
       if (System.nanoTime() - look > 0) {
         if (!table.isThere()) {
@@ -122,7 +119,8 @@ final class TopicWindow implements ChangeWindow, AutoCloseable {
       }
     }
     waits.accept("waiting for the sink to catch up");
-    while (!hasPassed()) {
+    while (!changes.hasPassed(group, watermarks)) {
+      Await.pause(POLL_INTERVAL);
       read();
     }
     return true;
@@ -133,38 +131,30 @@ final class TopicWindow implements ChangeWindow, AutoCloseable {
         .add(topics, List.of(SnapshotRequest.ofWatermark(table, watermark)));
   }
 
-  private boolean hasPassed() {
-    Map<TopicPartition, OffsetAndMetadata> committed = changes.committed(Set.copyOf(partitions));
-    return watermarks.entrySet().stream()
-        .allMatch(
-            mark -> {
-              OffsetAndMetadata offset = committed.get(mark.getKey());
-              return offset != null && offset.offset() > mark.getValue();
-            });
+  /** Reads the table's topic to its current end. */
+  private void read() {
+    Map<TopicPartition, Long> ends = changes.ends(positions.keySet());
+    changes.read(positions, ends, this::see);
+    positions = ends;
   }
 
-  private void read() {
-    for (ConsumerRecord<byte[], byte[]> record : changes.poll(POLL)) {
-      try {
-        TableRecord read = TableRecordReader.read(record.key(), record.value());
-        unchanged.see(read);
-        if (read instanceof TableRecord.Watermark mark && mark.text().equals(watermark)) {
-          watermarks.putIfAbsent(
-              new TopicPartition(record.topic(), record.partition()), record.offset());
-        }
-      } catch (IllegalArgumentException e) {
-        unchanged.seeUnknown();
+  private void see(ConsumerRecord<byte[], byte[]> record) {
+    try {
+      TableRecord read = TableRecordReader.read(record.key(), record.value());
+      unchanged.see(read);
+      if (read instanceof TableRecord.Watermark mark && mark.text().equals(watermark)) {
+        watermarks.putIfAbsent(
+            new TopicPartition(record.topic(), record.partition()), record.offset() + 1);
       }
+    } catch (IllegalArgumentException e) {
+      unchanged.seeUnknown();
     }
   }
 
   @Override
   public Set<RowKey> end() {
     // The mirror may have shown what came behind the watermark.
-    Map<TopicPartition, Long> ends = changes.endOffsets(partitions);
-    while (ends.entrySet().stream().anyMatch(e -> changes.position(e.getKey()) < e.getValue())) {
-      read();
-    }
+    read();
     if (isSnapshotDue()) {
       unchanged.seeUnknown();
     }
@@ -176,14 +166,8 @@ final class TopicWindow implements ChangeWindow, AutoCloseable {
    * table: its rows are as they will be mirrored, and not as they were.
    */
   private boolean isSnapshotDue() {
-    long end = requests.endOffsets(List.of(requestsPartition)).get(requestsPartition);
-    boolean due = false;
-    while (requests.position(requestsPartition) < end) {
-      for (ConsumerRecord<byte[], byte[]> record : requests.poll(POLL)) {
-        due |= isSnapshot(record.value());
-      }
-    }
-    return due;
+    long end = requests.end(requestsPartition);
+    return !requests.scan(requestsPartition, nextRequest, end, one -> !isSnapshot(one.value()));
   }
 
   private boolean isSnapshot(byte[] value) {
@@ -199,9 +183,8 @@ final class TopicWindow implements ChangeWindow, AutoCloseable {
 
   @Override
   public void close() {
-    if (changes != null) {
+    try (requests) {
       changes.close();
-      requests.close();
     }
   }
 }

@@ -13,9 +13,9 @@ import io.byssus.client.ScanAllCursor;
 import io.byssus.client.StoredRecord;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.expressions.JsonValues;
-import io.byssus.replayer.PartitionScan;
 import io.byssus.runtime.Await;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.TopicReader;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.sinks.UnchangedRows;
 import io.byssus.tables.ControlRecords;
@@ -34,7 +34,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 
@@ -55,8 +54,7 @@ final class ViewDocuments implements SourceRows, ChangeWindow, AutoCloseable {
   private final String sinkGroup;
   private final KafkaClients kafka;
   private final Namespace namespace;
-  private final Topics topics;
-  private final KafkaConsumer<byte[], byte[]> consumer;
+  private final TopicReader reader;
   private final ScanAllCursor scan;
   private final List<String> keyNames = new ArrayList<>();
   private Map<TopicPartition, Long> offsets = Map.of();
@@ -71,8 +69,7 @@ final class ViewDocuments implements SourceRows, ChangeWindow, AutoCloseable {
         namespace.scanAll(
             ScanAll.defaults().withParallelism(1),
             ReadOptions.defaults().withConsistency(Consistency.EVENTUAL));
-    topics = kafka.topics(view.cluster());
-    consumer = kafka.consumer(CLIENT_ID, Map.of("fetch.max.wait.ms", 10));
+    reader = new TopicReader(kafka, CLIENT_ID);
   }
 
   @Override
@@ -116,20 +113,15 @@ final class ViewDocuments implements SourceRows, ChangeWindow, AutoCloseable {
   /** The fields of the keys in the view's topic; none if it has no document. */
   List<String> keyNames() {
     if (keyNames.isEmpty()) {
-      ends()
-          .forEach(
-              (partition, end) ->
-                  PartitionScan.scan(
-                      consumer,
-                      partition,
-                      0,
-                      end,
-                      record -> {
-                        if (keyNames.isEmpty() && !ControlRecords.isKey(record.key())) {
-                          keyNames.addAll(JsonValues.readObject(record.key()).keySet());
-                        }
-                        return keyNames.isEmpty();
-                      }));
+      reader.scan(
+          Map.of(),
+          ends(),
+          record -> {
+            if (!ControlRecords.isKey(record.key())) {
+              keyNames.addAll(JsonValues.readObject(record.key()).keySet());
+            }
+            return keyNames.isEmpty();
+          });
     }
     return keyNames;
   }
@@ -150,17 +142,10 @@ final class ViewDocuments implements SourceRows, ChangeWindow, AutoCloseable {
   @Override
   public Set<RowKey> end() {
     Map<TopicPartition, Long> ends = ends();
-    ends.forEach(
-        (partition, end) ->
-            PartitionScan.scan(
-                consumer,
-                partition,
-                offsets.get(partition),
-                end,
-                record -> {
-                  unchanged.see(TableRecordReader.read(record.key(), record.value()));
-                  return true;
-                }));
+    reader.read(
+        offsets,
+        ends,
+        record -> unchanged.see(TableRecordReader.read(record.key(), record.value())));
     offsets = ends;
     return unchanged.left();
   }
@@ -197,11 +182,11 @@ final class ViewDocuments implements SourceRows, ChangeWindow, AutoCloseable {
   }
 
   private Map<TopicPartition, Long> ends() {
-    return consumer.endOffsets(topics.partitions(view.topics().topic(view.documents())));
+    return reader.ends(reader.partitions(view.topics().topic(view.documents())));
   }
 
   private void awaitGroup(String group, String name) throws InterruptedException {
-    if (!Await.until(CATCH_UP_TIMEOUT, POLL_INTERVAL, () -> hasPassed(topics.committed(group)))) {
+    if (!Await.until(CATCH_UP_TIMEOUT, POLL_INTERVAL, () -> reader.hasPassed(group, offsets))) {
       throw new IllegalStateException(
           name
               + " has not caught up in "
@@ -210,23 +195,9 @@ final class ViewDocuments implements SourceRows, ChangeWindow, AutoCloseable {
     }
   }
 
-  /** A committed offset can stay before the markers of transactions. */
-  private boolean hasPassed(Map<TopicPartition, Long> committed) {
-    return offsets.entrySet().stream()
-        .allMatch(
-            end ->
-                PartitionScan.scan(
-                    consumer,
-                    end.getKey(),
-                    committed.getOrDefault(end.getKey(), 0L),
-                    end.getValue(),
-                    record -> false));
-  }
-
   @Override
   public void close() {
     scan.close();
-    consumer.close();
-    topics.close();
+    reader.close();
   }
 }

@@ -5,8 +5,8 @@ import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.mergequeue.v1.QueueEvent;
 import io.byssus.proto.mergequeue.v1.RecordedEvent;
-import io.byssus.replayer.PartitionScan;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.TopicReader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,13 +66,12 @@ final class EventLog implements AutoCloseable {
   List<RecordedEvent> read(long from) {
     List<RecordedEvent> events = new ArrayList<>();
     var bytes = new AtomicInteger();
-    try (var consumer =
-        kafka.consumer(partition.topic(), Map.of("default.api.timeout.ms", LIMIT_MILLIS))) {
-      PartitionScan.scan(
-          consumer,
+    try (var reader =
+        new TopicReader(kafka, partition.topic(), Duration.ofMillis(LIMIT_MILLIS), Map.of())) {
+      reader.scan(
           partition,
           from,
-          consumer.endOffsets(List.of(partition)).get(partition),
+          reader.end(partition),
           record -> {
             events.add(
                 RecordedEvent.newBuilder()

@@ -1,7 +1,7 @@
 package io.byssus.signals.forget;
 
-import io.byssus.replayer.PartitionScan;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.TopicReader;
 import io.byssus.runtime.kafka.Topics;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -71,9 +71,8 @@ public final class ForgottenUsers {
     boolean exists = end > 0 || topics.describe(list.topic()).isPresent();
     long newEnd = exists ? topics.ends(List.of(list)).get(list) : 0;
     if (newEnd > end) {
-      try (var reader = kafka.consumer("byssus-forgotten", Map.of("fetch.max.wait.ms", 10))) {
-        PartitionScan.scan(
-            reader,
+      try (var reader = new TopicReader(kafka, "byssus-forgotten")) {
+        reader.read(
             list,
             end,
             newEnd,
@@ -82,7 +81,6 @@ public final class ForgottenUsers {
               long untilMs = Long.parseLong(new String(record.value(), StandardCharsets.UTF_8));
               requests.put(
                   user, new Request(user, Math.max(untilMs, untilMs(user)), record.offset()));
-              return true;
             });
       }
       end = newEnd;

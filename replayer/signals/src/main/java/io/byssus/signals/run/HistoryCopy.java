@@ -2,15 +2,14 @@ package io.byssus.signals.run;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.byssus.replayer.PartitionScan;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.TopicReader;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.events.HistoryFile;
 import io.byssus.signals.events.HistoryFolder;
 import io.byssus.signals.run.SharedCopy.Progress;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -57,17 +56,10 @@ record HistoryCopy(Topics topics, KafkaClients kafka, HistoryFolder folder, List
   public Progress recover(TopicPartition partition) {
     var lastKey = new AtomicReference<byte[]>();
     long end = topics.ends(List.of(partition)).get(partition);
-    try (var reader = kafka.consumer(partition.topic() + ".position", Map.of())) {
+    try (var reader = new TopicReader(kafka, partition.topic() + ".position")) {
       for (; end > 0 && lastKey.get() == null; end -= SEARCH_OFFSETS) {
-        PartitionScan.scan(
-            reader,
-            partition,
-            Math.max(0, end - SEARCH_OFFSETS),
-            end,
-            record -> {
-              lastKey.set(record.key());
-              return true;
-            });
+        reader.read(
+            partition, Math.max(0, end - SEARCH_OFFSETS), end, one -> lastKey.set(one.key()));
       }
     }
     if (lastKey.get() == null) {

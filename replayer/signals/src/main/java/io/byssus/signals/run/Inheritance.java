@@ -1,7 +1,9 @@
 package io.byssus.signals.run;
 
+import io.byssus.expressions.JsonValues;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
+import io.byssus.runtime.kafka.WriteOnceRecord;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -39,13 +41,14 @@ record Inheritance(int from, String notice, long decidedMs) {
 
   /** Like {@link #of}, for a topic that is known to exist. */
   static Inheritance read(SignalNames names, Topics topics, KafkaClients kafka) {
-    return new DecisionTopic(names.inheritance(), topics, kafka)
+    return WriteOnceRecord.of(kafka, topics, names.inheritance())
         .read()
         .map(Inheritance::parse)
         .orElse(NONE);
   }
 
-  private static Inheritance parse(Map<String, Object> fields) {
+  private static Inheritance parse(byte[] value) {
+    Map<String, Object> fields = JsonValues.readObject(value);
     return new Inheritance(
         ((Number) fields.get("from")).intValue(),
         (String) fields.get("notice"),
@@ -54,8 +57,9 @@ record Inheritance(int from, String notice, long decidedMs) {
 
   /** Appends this decision, and returns the first one, which may be another replayer's. */
   Inheritance propose(SignalNames names, Topics topics, KafkaClients kafka) {
-    new DecisionTopic(names.inheritance(), topics, kafka)
-        .propose(Map.of("from", (long) from, "notice", notice, "decided_ms", decidedMs));
-    return read(names, topics, kafka);
+    Map<String, Object> fields =
+        Map.of("from", (long) from, "notice", notice, "decided_ms", decidedMs);
+    return parse(
+        WriteOnceRecord.of(kafka, topics, names.inheritance()).propose(JsonValues.write(fields)));
   }
 }

@@ -8,7 +8,7 @@ import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.yaml.DefinitionKinds;
 import io.byssus.definitions.yaml.Definitions;
 import io.byssus.replayer.OffsetBackup;
-import io.byssus.replayer.PartitionScan;
+import io.byssus.runtime.kafka.TopicReader;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.EventSpec;
@@ -287,19 +287,17 @@ final class LostEvents {
     Map<TopicPartition, Long> next = topics.offsets(partitions, OffsetSpec.earliest());
     needed.read(partitions, keptMs).forEach((at, first) -> next.merge(at, first, Math::max));
     Map<TopicPartition, Long> ends = topics.ends(partitions);
+    var uncommitted = Map.of("isolation.level", "read_uncommitted");
     try (var reader =
-        context.kafka().consumer(topic + ".gaps", Map.of("isolation.level", "read_uncommitted"))) {
-      return !partitions.stream()
-          .allMatch(
-              at ->
-                  PartitionScan.scan(
-                      reader,
-                      at,
-                      next.get(at),
-                      ends.get(at),
-                      record ->
-                          next.put(at, record.offset() + 1) == record.offset()
-                              || record.timestamp() <= keptMs));
+        new TopicReader(
+            context.kafka(), topic + ".gaps", TopicReader.DEFAULT_TIMEOUT, uncommitted)) {
+      return !reader.scan(
+          Map.copyOf(next),
+          ends,
+          record ->
+              next.put(new TopicPartition(topic, record.partition()), record.offset() + 1)
+                      == record.offset()
+                  || record.timestamp() <= keptMs);
     }
   }
 

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.expressions.JsonValues;
-import io.byssus.replayer.PartitionScan;
 import io.byssus.runtime.ServiceLoop;
+import io.byssus.runtime.kafka.TopicReader;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.forget.ForgottenUsers;
 import io.byssus.signals.forget.ForgottenUsers.Request;
@@ -164,24 +164,19 @@ final class ResultEraser implements AutoCloseable {
       int partition = new SignalKey(user, "").row().partition(plan.spec().partitions());
       plan.tables().forEach(table -> partitions.add(new TopicPartition(table, partition)));
     }
-    try (var reader = context.kafka().consumer(names.forgetGroup(), Map.of())) {
-      for (Map.Entry<TopicPartition, Long> end : topics.ends(partitions).entrySet()) {
-        Batch batch = new Batch(producer);
-        PartitionScan.scan(
-            reader,
-            end.getKey(),
-            0,
-            end.getValue(),
-            result -> {
-              if (isForgotten(result, users)) {
-                batch.send(
-                    new ProducerRecord<>(result.topic(), result.partition(), result.key(), null));
-              }
-              return true;
-            });
-        batch.await();
-      }
+    Batch batch = new Batch(producer);
+    try (var reader = new TopicReader(context.kafka(), names.forgetGroup())) {
+      reader.read(
+          Map.of(),
+          topics.ends(partitions),
+          result -> {
+            if (isForgotten(result, users)) {
+              batch.send(
+                  new ProducerRecord<>(result.topic(), result.partition(), result.key(), null));
+            }
+          });
     }
+    batch.await();
   }
 
   private boolean isForgotten(ConsumerRecord<byte[], byte[]> result, Map<String, Long> users) {
@@ -221,7 +216,8 @@ final class ResultEraser implements AutoCloseable {
     }
 
     void send(ProducerRecord<byte[], byte[]> record) {
-      if (keys.add(List.of(String.valueOf(record.partition()), ByteBuffer.wrap(record.key())))) {
+      if (keys.add(
+          List.of(record.topic() + "-" + record.partition(), ByteBuffer.wrap(record.key())))) {
         sent.add(producer.send(record));
       }
       if (sent.size() == MAX_BATCH) {

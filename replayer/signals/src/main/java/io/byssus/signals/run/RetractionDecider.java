@@ -3,7 +3,9 @@ package io.byssus.signals.run;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.yaml.Definitions;
+import io.byssus.expressions.JsonValues;
 import io.byssus.runtime.kafka.Topics;
+import io.byssus.runtime.kafka.WriteOnceRecord;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.SignalSpec;
 import io.byssus.signals.topology.Retraction;
@@ -39,10 +41,9 @@ record RetractionDecider(Topics topics, ReplayerContext context) {
         context.client().admin().describeCluster().format() >= FORMAT
             ? Retraction.of(spec, name -> input(name, inputs).count() > 0)
             : Retraction.NONE;
-    topic(names)
-        .propose(
-            Map.of("enabled", proposal.enabled(), "evicting", List.copyOf(proposal.evicting())));
-    return read(names);
+    Map<String, Object> fields =
+        Map.of("enabled", proposal.enabled(), "evicting", List.copyOf(proposal.evicting()));
+    return parse(decision(names).propose(JsonValues.write(fields)));
   }
 
   /** The decision of a generation that has started. */
@@ -73,7 +74,7 @@ record RetractionDecider(Topics topics, ReplayerContext context) {
   }
 
   private Retraction read(SignalNames names) {
-    return topic(names)
+    return decision(names)
         .read()
         .map(RetractionDecider::parse)
         .orElseThrow(
@@ -85,14 +86,15 @@ record RetractionDecider(Topics topics, ReplayerContext context) {
                         + " generation"));
   }
 
-  private static Retraction parse(Map<String, Object> fields) {
+  private static Retraction parse(byte[] value) {
+    Map<String, Object> fields = JsonValues.readObject(value);
     List<?> evicting = (List<?>) fields.get("evicting");
     return new Retraction(
         (Boolean) fields.get("enabled"),
         evicting.stream().map(String.class::cast).collect(Collectors.toSet()));
   }
 
-  private DecisionTopic topic(SignalNames names) {
-    return new DecisionTopic(names.retraction(), topics, context.kafka());
+  private WriteOnceRecord decision(SignalNames names) {
+    return WriteOnceRecord.of(context.kafka(), topics, names.retraction());
   }
 }

@@ -2,8 +2,8 @@ package io.byssus.signals.run;
 
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.replayer.OffsetBackup;
-import io.byssus.replayer.PartitionScan;
 import io.byssus.replayer.streams.StreamsSettings;
+import io.byssus.runtime.kafka.TopicReader;
 import io.byssus.runtime.kafka.TopicSpec;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.events.HistoryFolder;
@@ -125,12 +125,8 @@ record SignalSetup(SignalNames names, SignalPlan plan, ReplayerContext context, 
     List<TopicPartition> outputs = new ArrayList<>(results);
     outputs.addAll(byUser);
     outputs.add(new TopicPartition(names.deadLetters(), 0));
-    try (var reader = context.kafka().consumer(names.application() + ".check", Map.of())) {
-      return !topics.ends(outputs).entrySet().stream()
-          .allMatch(
-              end ->
-                  PartitionScan.scan(
-                      reader, end.getKey(), 0, end.getValue(), r -> ControlRecords.isKey(r.key())));
+    try (var reader = new TopicReader(context.kafka(), names.application() + ".check")) {
+      return !reader.scanAll(outputs, record -> ControlRecords.isKey(record.key()));
     }
   }
 

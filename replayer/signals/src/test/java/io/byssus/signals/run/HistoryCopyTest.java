@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.byssus.kafka.EmbeddedKafka;
-import io.byssus.replayer.PartitionScan;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.TopicReader;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.events.HistoryFolder;
 import java.nio.file.Files;
@@ -55,13 +55,8 @@ final class HistoryCopyTest {
       copy(topics, kafka, files, copied -> {});
 
       List<String> found = new ArrayList<>();
-      try (var reader = kafka.consumer("test", Map.of("fetch.max.wait.ms", 10))) {
-        topics
-            .ends(partitions)
-            .forEach(
-                (partition, end) ->
-                    PartitionScan.scan(
-                        reader, partition, 0, end, r -> found.add(new String(r.value(), UTF_8))));
+      try (var reader = new TopicReader(kafka, "test")) {
+        reader.scanAll(partitions, record -> found.add(new String(record.value(), UTF_8)));
       }
       assertEquals(events.size(), found.size());
       assertEquals(Set.copyOf(events), Set.copyOf(found));

@@ -3,13 +3,12 @@ package io.byssus.sinks.tracking;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.google.common.primitives.Longs;
-import io.byssus.replayer.PartitionScan;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.TopicReader;
 import io.byssus.runtime.kafka.TopicSpec;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ControlRecords;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -72,19 +71,13 @@ public final class DueTimes {
   /** Reads the committed times; there are none if the topic does not exist. */
   static DueTimes read(String application, Topics topics, KafkaClients kafka) {
     var due = new DueTimes();
-    for (TopicPartition only : topics.partitions(topic(application))) {
-      long end = topics.ends(List.of(only)).get(only);
-      try (var consumer = kafka.consumer("byssus-due-times", Map.of("fetch.max.wait.ms", 10))) {
-        PartitionScan.scan(
-            consumer,
-            only,
-            0,
-            end,
-            record -> {
-              due.add(record.key(), record.value());
-              return true;
-            });
-      }
+    try (var reader = new TopicReader(kafka, "byssus-due-times")) {
+      reader.scanAll(
+          topics.partitions(topic(application)),
+          record -> {
+            due.add(record.key(), record.value());
+            return true;
+          });
     }
     return due;
   }

@@ -1,8 +1,9 @@
 package io.byssus.sinks.tracking;
 
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
-import io.byssus.replayer.PartitionScan;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.TopicReader;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ControlRecords;
 import io.byssus.tables.TableRecord;
@@ -17,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
@@ -42,11 +42,11 @@ public record TableTails(Topics topics, KafkaClients kafka) {
     }
     var partition = new TopicPartition(topic, 0);
     Set<String> digests = new HashSet<>();
-    try (var consumer = consumer()) {
+    try (var reader = reader()) {
       long end = topics.ends(List.of(partition)).get(partition);
       for (long length = TAIL_OFFSETS; end > 0; end -= length, length *= 2) {
         var window = new Window();
-        PartitionScan.scan(consumer, partition, Math.max(0, end - length), end, window::add);
+        reader.scan(partition, Math.max(0, end - length), end, window::add);
         digests.addAll(window.digests);
         if (window.endMs > 0) {
           return digests.stream()
@@ -86,23 +86,17 @@ public record TableTails(Topics topics, KafkaClients kafka) {
   Optional<Long> lastCommitMs(List<TopicPartition> partitions) {
     var times = new LongSummaryStatistics();
     List<TopicPartition> read = partitions.stream().limit(MAX_PARTITIONS).toList();
-    try (var consumer = consumer()) {
-      topics
-          .ends(read)
-          .forEach(
-              (partition, end) ->
-                  PartitionScan.scan(
-                      consumer,
-                      partition,
-                      Math.max(0, end - TAIL_OFFSETS),
-                      end,
-                      record -> {
-                        Envelope envelope = Envelope.read(record.value(), 0);
-                        if (envelope.logged() && envelope.timeMs() > 0) {
-                          times.accept(envelope.timeMs());
-                        }
-                        return true;
-                      }));
+    try (var reader = reader()) {
+      Map<TopicPartition, Long> ends = topics.ends(read);
+      reader.read(
+          Maps.transformValues(ends, end -> Math.max(0, end - TAIL_OFFSETS)),
+          ends,
+          record -> {
+            Envelope envelope = Envelope.read(record.value(), 0);
+            if (envelope.logged() && envelope.timeMs() > 0) {
+              times.accept(envelope.timeMs());
+            }
+          });
     }
     return Optional.of(times.getMax()).filter(any -> times.getCount() > 0);
   }
@@ -110,7 +104,7 @@ public record TableTails(Topics topics, KafkaClients kafka) {
   /** The time of the oldest record that one of some stages has not processed. */
   public Optional<Long> firstUnreadMs(List<Stage> stages) {
     List<Long> times = new ArrayList<>();
-    try (var consumer = consumer()) {
+    try (var reader = reader()) {
       for (Stage stage : stages) {
         var next = new HashMap<>(topics.offsets(stage.partitions(), OffsetSpec.earliest()));
         topics.committed(stage.group()).forEach((at, offset) -> next.merge(at, offset, Math::max));
@@ -118,12 +112,8 @@ public record TableTails(Topics topics, KafkaClients kafka) {
             .ends(stage.partitions())
             .forEach(
                 (partition, end) ->
-                    PartitionScan.scan(
-                        consumer,
-                        partition,
-                        next.get(partition),
-                        end,
-                        record -> !times.add(timeMs(record))));
+                    reader.scan(
+                        partition, next.get(partition), end, record -> !times.add(timeMs(record))));
       }
     }
     return times.stream().min(Long::compare);
@@ -136,7 +126,7 @@ public record TableTails(Topics topics, KafkaClients kafka) {
         : record.timestamp();
   }
 
-  private Consumer<byte[], byte[]> consumer() {
-    return kafka.consumer("byssus-table-tails", Map.of("fetch.max.wait.ms", 10));
+  private TopicReader reader() {
+    return new TopicReader(kafka, "byssus-table-tails");
   }
 }
