@@ -17,8 +17,8 @@ import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.runtime.kafka.KafkaClients;
-import io.byssus.sinks.SinkRun;
 import io.byssus.sinks.SinkSpec;
+import io.byssus.sinks.namespaces.NamespacesSpec;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.ControlRecords;
 import io.byssus.tables.RowKey;
@@ -67,7 +67,7 @@ final class SinksTest {
           new SinkSpec(
               new DefinitionName("ChangeSource", "shop"),
               List.of("shop.*", "archive.*"),
-              new SinkSpec.Namespaces("")),
+              NamespacesSpec.DEFAULT),
           Map.of(new DefinitionName("ChangeSource", "shop"), 6),
           GenerationState.BUILDING,
           false,
@@ -100,7 +100,7 @@ final class SinksTest {
               Optional.empty(),
               Optional.empty(),
               () -> {});
-      try (GenerationRun run = SinkRun.start(SINK, context)) {
+      try (GenerationRun run = NamespacesSpec.DEFAULT.start(SINK, context)) {
         List<ProducerRecord<byte[], byte[]>> first = rows(0, ROWS);
         first.addAll(end(new long[PARTITIONS]));
         long[] begin = next(commit(producer, first));
@@ -148,7 +148,7 @@ final class SinksTest {
         assertEquals(0, warnings(run, "archive.*"));
       }
       client.admin().deleteNamespace(NAMESPACE);
-      try (GenerationRun run = SinkRun.start(SINK, context)) {
+      try (GenerationRun run = NamespacesSpec.DEFAULT.start(SINK, context)) {
         commit(producer, rows(0, 1));
         await(
             () ->
@@ -163,8 +163,8 @@ final class SinksTest {
                     .filter(row -> row.valueUtf8().equals("{\"id\":0}"))
                     .isPresent());
       }
-      SinkRun.remove(SINK, context);
-      SinkRun.remove(SINK, context);
+      NamespacesSpec.DEFAULT.remove(SINK, context);
+      NamespacesSpec.DEFAULT.remove(SINK, context);
       Awaitility.await("the deletion reaches the dispatcher")
           .atMost(LIMIT)
           .untilAsserted(

@@ -2,7 +2,6 @@ package io.byssus.changes;
 
 import io.byssus.changes.service.CatalogService;
 import io.byssus.changes.service.ChangeService;
-import io.byssus.changes.source.SlotRemoval;
 import io.byssus.changes.source.SourceRun;
 import io.byssus.changes.verify.Verification;
 import io.byssus.changes.verify.VerificationSchedule;
@@ -16,11 +15,9 @@ import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.sinks.SinkNames;
-import io.byssus.sinks.SinkRun;
 import io.byssus.sinks.SinkSpec;
-import io.byssus.sinks.WebhookSpec;
-import io.byssus.sinks.webhook.WebhookRemoval;
-import io.byssus.sinks.webhook.WebhookRun;
+import io.byssus.sinks.TargetSpec;
+import io.byssus.sinks.kind.SinkKind;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.ColumnUse;
@@ -36,12 +33,11 @@ import java.util.Optional;
 
 /** Registers change data capture: sources, sinks and verifications. */
 public final class ChangesFamily implements TableFamily {
-  private final SlotRemoval slots = new SlotRemoval();
   private final CatalogService catalogs = new CatalogService();
 
   @Override
   public List<DefinitionKind<?>> kinds() {
-    return List.of(ChangeSourceSpec.KIND, SinkSpec.KIND, VerificationSpec.KIND);
+    return List.of(ChangeSourceSpec.KIND, SinkKind.KIND, VerificationSpec.KIND);
   }
 
   @Override
@@ -60,11 +56,8 @@ public final class ChangesFamily implements TableFamily {
       catalogs.add(generation, context);
       return SourceRun.start(generation, context);
     }
-    if (isWebhook(generation)) {
-      return WebhookRun.start(generation, context);
-    }
-    return isOf(SinkSpec.KIND, generation)
-        ? SinkRun.start(generation, context)
+    return isOf(SinkKind.KIND, generation)
+        ? target(generation.spec()).start(generation, context)
         : VerificationSchedule.start(generation, context);
   }
 
@@ -80,25 +73,23 @@ public final class ChangesFamily implements TableFamily {
   public void remove(RunnableGeneration generation, ReplayerContext context) {
     if (isOf(ChangeSourceSpec.KIND, generation)) {
       catalogs.remove(generation);
-      SourceRun.remove(generation, context, slots);
-    } else if (isWebhook(generation)) {
-      WebhookRemoval.remove(generation, context);
-    } else if (isOf(SinkSpec.KIND, generation)) {
-      SinkRun.remove(generation, context);
+      SourceRun.remove(generation, context);
+    } else if (isOf(SinkKind.KIND, generation)) {
+      target(generation.spec()).remove(generation, context);
     }
   }
 
   @Override
   public String operate(OperationTask task, RunnableGeneration generation, ReplayerContext context)
       throws Exception {
-    return task.kind().equals(Verification.KIND) && isOf(SinkSpec.KIND, generation)
+    return task.kind().equals(Verification.KIND) && isOf(SinkKind.KIND, generation)
         ? Verification.run(task, generation, context)
         : TableFamily.super.operate(task, generation, context);
   }
 
   @Override
   public List<Stage> stages(TableGeneration generation, Topics topics, ReplayerContext context) {
-    return WebhookRun.stages(generation, topics, context);
+    return target(generation.spec()).stages(generation, topics, context);
   }
 
   @Override
@@ -119,8 +110,8 @@ public final class ChangesFamily implements TableFamily {
                     List.of(new Stage(sink.group(), topics.partitions(source.topic(table))))));
   }
 
-  private static boolean isWebhook(RunnableGeneration generation) {
-    return generation.spec() instanceof SinkSpec sink && sink.target() instanceof WebhookSpec;
+  private static TargetSpec target(Object sink) {
+    return ((SinkSpec) sink).target();
   }
 
   private static boolean isOf(DefinitionKind<?> kind, RunnableGeneration generation) {

@@ -13,6 +13,9 @@ import io.byssus.definitions.yaml.Definitions;
 import io.byssus.runtime.config.ConfigException;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.sinks.SinkSpec;
+import io.byssus.sinks.kind.SinkKind;
+import io.byssus.sinks.namespaces.NamespacesSpec;
+import io.byssus.sinks.opensearch.OpenSearchSpec;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.TableName;
 import io.byssus.tables.mysql.DatabaseConnection;
@@ -72,9 +75,9 @@ class DefinitionsTest {
             4),
         source.spec());
     CheckedDefinition sink = definitions.get(1);
-    assertEquals(new SinkSpec(source.name(), List.of(), new SinkSpec.Namespaces("")), sink.spec());
+    assertEquals(new SinkSpec(source.name(), List.of(), NamespacesSpec.DEFAULT), sink.spec());
     assertEquals(List.of(source.name()), sink.inputs());
-    assertEquals(sink.spec(), Definitions.readStored(sink.yaml(), SinkSpec.KIND));
+    assertEquals(sink.spec(), Definitions.readStored(sink.yaml(), SinkKind.KIND));
   }
 
   @Test
@@ -214,8 +217,12 @@ class DefinitionsTest {
     String target = "  openSearch: {url: 'https://search:9200'}\n";
     CheckedDefinition read = Definitions.read(sink + target).get(0);
     assertEquals(List.of(new DefinitionName("View", "films")), read.inputs());
+    var spec = (SinkSpec) read.spec();
     assertEquals(
-        "search", ((SinkSpec) read.spec()).served("search", new TableName("results", "films")));
+        "search",
+        ((OpenSearchSpec) spec.target())
+            .index()
+            .served("search", spec, new TableName("results", "films")));
     assertProblems(
         sink + "  from: shop\n" + target,
         "5:3 spec.view: only one of 'from' and 'view' may be set");
@@ -237,7 +244,7 @@ class DefinitionsTest {
         Definitions.read(SOURCE + "---\n" + SINK + "  tables: [sakila.film, sakila.actor]\n");
     assertEquals(
         List.of("ChangeSource sakila does not capture sakila.actor"),
-        SinkSpec.KIND.warnings(
+        SinkKind.KIND.warnings(
             (SinkSpec) read.get(1).spec(), Map.of(read.get(0).name(), read.get(0).spec())));
   }
 

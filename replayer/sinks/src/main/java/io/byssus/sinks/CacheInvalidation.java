@@ -1,6 +1,7 @@
 package io.byssus.sinks;
 
 import io.byssus.clustermap.Threads;
+import io.byssus.definitions.family.TakeOverRequiredException;
 import io.byssus.tables.KeyExpression;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,7 +21,7 @@ import java.util.concurrent.TimeUnit;
  * <p>Rows that went while the binlog had a gap are never named, so what readers write needs an
  * expiry.
  */
-final class CacheInvalidation implements SinkTarget {
+public final class CacheInvalidation implements SinkTarget {
   /** While second deletions are waited for. */
   private static final int BATCHES = 10_000;
 
@@ -30,7 +31,7 @@ final class CacheInvalidation implements SinkTarget {
   private final ScheduledExecutorService threads = Threads.scheduler("sink-cache", THREADS);
 
   /** A cache that others fill. */
-  interface Cache extends AutoCloseable {
+  public interface Cache extends AutoCloseable {
     /**
      * Deletes entries, those that are there; waits until that is done.
      *
@@ -50,10 +51,20 @@ final class CacheInvalidation implements SinkTarget {
   /**
    * @param fillTime how long a reader may take from reading the database to writing the cache
    */
-  CacheInvalidation(Cache cache, KeyExpression name, Duration fillTime) {
+  public CacheInvalidation(Cache cache, KeyExpression name, Duration fillTime) {
     this.cache = cache;
     this.name = name;
     this.fillTime = fillTime;
+  }
+
+  /** The refusal in a restored cluster. A cache does not show which cluster uses it. */
+  public static TakeOverRequiredException sharedCache() {
+    return new TakeOverRequiredException("the original cluster may use the same cache");
+  }
+
+  @Override
+  public Optional<CacheInvalidation> invalidation() {
+    return Optional.of(this);
   }
 
   @Override

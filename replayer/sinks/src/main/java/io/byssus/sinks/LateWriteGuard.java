@@ -23,9 +23,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Uses the wall clock, because the monotonic clock can stop while a host is suspended.
  */
-final class LateWriteGuard implements SinkTarget {
+public final class LateWriteGuard implements SinkTarget {
   /** How long the target must remember a deletion. */
-  static final Duration MIN_RETENTION = Duration.ofMinutes(5);
+  public static final Duration MIN_RETENTION = Duration.ofMinutes(5);
 
   private static final Logger log = LoggerFactory.getLogger(LateWriteGuard.class);
   private static final Duration RENEWAL_AGE = Duration.ofSeconds(30);
@@ -45,7 +45,7 @@ final class LateWriteGuard implements SinkTarget {
    * @param deletions reads the {@link LaterDeletions} of rows; blocks
    * @param repairs shut down with this guard
    */
-  LateWriteGuard(
+  public LateWriteGuard(
       SinkTarget target,
       BiFunction<TablePartition, List<RowChange>, List<RowChange>> deletions,
       InstantSource clock,

@@ -38,7 +38,7 @@ public final class NamespaceTarget implements SinkTarget {
   /**
    * @param names the namespace of each table
    */
-  NamespaceTarget(ByssusClient client, Function<TableName, String> names) {
+  public NamespaceTarget(ByssusClient client, Function<TableName, String> names) {
     this.client = client;
     this.names = names;
     this.waiting = Threads.scheduler("sink-namespaces", THREADS);

@@ -81,8 +81,8 @@ final class ResultRepairLoop implements AutoCloseable {
         if (assigned.stream().anyMatch(partition -> partition.partition() == 0)) {
           replayLetters();
         }
-        if (target instanceof CacheInvalidation cache && !assigned.isEmpty()) {
-          invalidateAfterSwitch(cache, assigned);
+        if (!assigned.isEmpty()) {
+          target.invalidation().ifPresent(cache -> invalidateAfterSwitch(cache, assigned));
         }
         problem = "";
         loop.succeeded();

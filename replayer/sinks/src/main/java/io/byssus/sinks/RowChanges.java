@@ -16,7 +16,7 @@ public record RowChanges(List<RowChange> latest, List<RowChange> earlier) {
   }
 
   /** Of rows that have each changed once. */
-  RowChanges(List<RowChange> latest) {
+  public RowChanges(List<RowChange> latest) {
     this(latest, List.of());
   }
 }

@@ -7,6 +7,7 @@ import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.DerivedTable;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableInput;
+import io.byssus.tables.TableKind.Trait;
 import java.util.Optional;
 
 /**
@@ -15,7 +16,7 @@ import java.util.Optional;
  * @param generation the generation to which they belong
  * @param copy the application that writes them, if they are a copy of a table whose rows expire
  */
-record SinkInput(ChangeTopics topics, int generation, Optional<TrackerPlan> copy) {
+public record SinkInput(ChangeTopics topics, int generation, Optional<TrackerPlan> copy) {
   /**
    * Resolves an input.
    *
@@ -26,7 +27,7 @@ record SinkInput(ChangeTopics topics, int generation, Optional<TrackerPlan> copy
     ChangeTopics topics = TableInput.topics(context.clusterName(), spec.from(), source);
     // Documents never expire, so sinks of views can start while the control plane is unavailable.
     if (spec.derived().isPresent()
-        && !spec.from().kind().equals(TableInput.VIEW)
+        && !Trait.DOCUMENTS.holdsFor(spec.from())
         && TableGeneration.fetch(context.client().definitions(), spec.from(), source).spec()
             instanceof DerivedTable results) {
       if (results.whyNoTable().isPresent()) {

@@ -1,5 +1,6 @@
 package io.byssus.sinks;
 
+import io.byssus.definitions.DefinitionName;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.runtime.kafka.KafkaClients;
@@ -10,6 +11,8 @@ import io.byssus.tables.DocumentNotifications;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.SnapshotRequests;
+import io.byssus.tables.TableInput;
+import io.byssus.tables.TableKind.Trait;
 import io.byssus.tables.TableRecord;
 import io.byssus.tables.TableRecordReader;
 import java.time.Duration;
@@ -23,6 +26,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -33,20 +39,16 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The dead letters of sinks: copies of records that they could not carry, in a topic of one
- * partition for each sink. Connects for each call: they are rare.
+ * Replays the dead letters of sinks. A letter is a copy of a record that a sink could not write.
+ * Each call connects to Kafka, and fails with LOG_UNAVAILABLE if Kafka does not respond.
  *
- * <p>They are replayed by a snapshot of their rows. Written as they stand here, they could bring a
- * row back that was changed or deleted since, and what is too large is not in them at all. Where
- * they are documents of a view, those are computed again instead. Other results have no snapshots,
- * so the sink is asked to read their rows from its topic again.
+ * <p>A letter itself is never written to the target: its row may have changed since, and a row that
+ * is too large is not in it. Each route requests the row's current state instead, and then deletes
+ * the letters. If it fails in between, the next call repeats the request.
  */
 public final class SinkLetters {
   /** How many are replayed with one call. */
   static final int MAX_REPLAYED = 100_000;
-
-  /** The header of a webhook's letter that names the topic in which its replay is requested. */
-  public static final String REPLAY_TOPIC = "replay-topic";
 
   /** The header that names the table's topic, if the letter's record is from another topic. */
   public static final String TABLE_TOPIC = "table-topic";
@@ -66,45 +68,30 @@ public final class SinkLetters {
   }
 
   /**
-   * Asks for a snapshot of the letters' rows, then deletes the letters. Where it ends in between,
-   * the same is asked for once more.
+   * Replays the letters of a sink that writes the rows of a definition.
    *
-   * @return how many letters
-   * @throws ByssusException LOG_UNAVAILABLE
+   * @return the number of letters
    */
-  public long replay(String topic) throws InterruptedException {
+  long replayRows(String topic, DefinitionName from) throws InterruptedException {
+    if (!TableInput.isDerived(from)) {
+      return replayBySnapshots(topic);
+    }
+    return Trait.DOCUMENTS.holdsFor(from)
+        ? replayByNotifications(
+            topic,
+            letter -> DocumentNotifications.topic(ChangeTopics.ofTable(header(letter, "topic"))))
+        : replayInSink(topic);
+  }
+
+  /** Requests snapshots of the letters' rows from their change source. */
+  private long replayBySnapshots(String topic) throws InterruptedException {
     Map<String, Set<String>> rows = new TreeMap<>();
-    List<ProducerRecord<byte[], byte[]>> documents = new ArrayList<>();
-    long[] letters = new long[1];
-    boolean[] ofResults = new boolean[1];
-    Reached reached =
-        new DeadLetterReader(kafka, topic)
-            .read(
-                0,
-                MAX_REPLAYED,
-                letter -> {
-                  letters[0]++;
-                  String from = header(letter, "topic");
-                  Optional<String> notifications = DocumentNotifications.beside(from);
-                  Optional<String> webhook = webhookReplays(topic, letter);
-                  if (webhook.isPresent()) {
-                    documents.add(notification(webhook.get(), letter));
-                  } else if (notifications.isPresent()) {
-                    documents.add(notification(notifications.get(), letter));
-                  } else if (!from.startsWith(ChangeTopics.ofTable(from).cluster() + ".changes.")) {
-                    ofResults[0] = true;
-                  } else {
-                    addRow(letter, rows.computeIfAbsent(from, t -> new TreeSet<>()));
-                  }
-                });
-    if (letters[0] == 0) {
-      return 0;
-    }
-    send(documents);
-    if (ofResults[0]) {
-      requestReplay(topic, reached.next());
-      return letters[0];
-    }
+    Batch batch =
+        read(
+            topic,
+            letter ->
+                addRow(
+                    letter, rows.computeIfAbsent(header(letter, "topic"), t -> new TreeSet<>())));
     Map<ChangeTopics, List<SnapshotRequest>> requests = new HashMap<>();
     rows.forEach(
         (table, keys) -> {
@@ -117,24 +104,46 @@ public final class SinkLetters {
     for (Map.Entry<ChangeTopics, List<SnapshotRequest>> each : requests.entrySet()) {
       new SnapshotRequests(kafka).add(each.getKey(), each.getValue());
     }
-    delete(topic, reached.next());
-    return letters[0];
+    return batch.finish(end -> delete(topic, end));
   }
 
   /**
-   * The topic in which the replay of a webhook's letter is requested; empty for other sinks. A
-   * response that a storing sink's namespace refused is replayed like a request.
+   * Writes each letter's key to a topic whose reader computes or sends the row again.
    *
-   * @param topic the topic that holds the letter
+   * @param destination returns that topic for a letter
+   * @return the number of letters
    */
-  public static Optional<String> webhookReplays(
-      String topic, ConsumerRecord<byte[], byte[]> letter) {
-    if (letter.headers().lastHeader(REPLAY_TOPIC) != null) {
-      return Optional.of(header(letter, REPLAY_TOPIC));
+  public long replayByNotifications(
+      String topic, Function<ConsumerRecord<byte[], byte[]>, String> destination) {
+    List<ProducerRecord<byte[], byte[]>> notifications = new ArrayList<>();
+    Batch batch =
+        read(topic, letter -> notifications.add(notification(destination.apply(letter), letter)));
+    send(notifications);
+    return batch.finish(end -> delete(topic, end));
+  }
+
+  /** Requests that the sink reads the rows from its input again; see {@link #replayRequested}. */
+  private long replayInSink(String topic) {
+    return read(topic, letter -> {}).finish(end -> requestReplay(topic, end));
+  }
+
+  private Batch read(String topic, Consumer<ConsumerRecord<byte[], byte[]>> each) {
+    long[] letters = new long[1];
+    Reached reached =
+        new DeadLetterReader(kafka, topic)
+            .read(0, MAX_REPLAYED, each.andThen(letter -> letters[0]++));
+    return new Batch(letters[0], reached.next());
+  }
+
+  /** The number of letters that one call has read, and the offset after the last one. */
+  private record Batch(long letters, long end) {
+    /** Skips the last step if there are no letters, because their topic may not exist. */
+    long finish(LongConsumer lastStep) {
+      if (letters > 0) {
+        lastStep.accept(end);
+      }
+      return letters;
     }
-    // Only a storing sink has a table among its own topics.
-    ChangeTopics own = ChangeTopics.ofTable(topic);
-    return own.table(header(letter, "topic")).map(table -> own.prefix() + "caller.replays");
   }
 
   /** The group whose offset in a topic of dead letters asks the sink to replay the earlier ones. */
@@ -154,7 +163,8 @@ public final class SinkLetters {
   }
 
   /**
-   * Replays the letters of results for which {@link #replay} was called, and then deletes them.
+   * Replays the letters of results for which {@link #replayInSink} was called, and then deletes
+   * them.
    *
    * @param rewrite writes the current state of rows, given the number of their partition
    */

@@ -37,7 +37,7 @@ public record SinkNames(String cluster, String sink, int generation) {
   }
 
   /** The topic of the records that cannot be carried. */
-  String deadLetters() {
+  public String deadLetters() {
     return SinkLetters.topic(cluster, sink, generation);
   }
 

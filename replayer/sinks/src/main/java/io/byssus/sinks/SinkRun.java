@@ -1,16 +1,11 @@
 package io.byssus.sinks;
 
-import static java.util.stream.Collectors.groupingBy;
-import static java.util.stream.Collectors.toList;
-
 import com.google.common.base.Ticker;
-import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.clustermap.Threads;
 import io.byssus.clustermap.health.PartStates;
 import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
-import io.byssus.model.NamespaceNames;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.definitions.v1.PartStatus.Reason;
@@ -18,36 +13,29 @@ import io.byssus.proto.definitions.v1.PartStatus.Role;
 import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.replayer.OffsetBackup;
 import io.byssus.replayer.streams.StreamsRemoval;
-import io.byssus.runtime.kafka.Topics;
 import io.byssus.sinks.tracking.TrackerRun;
-import io.byssus.tables.KeyExpression;
-import io.byssus.tables.SnapshotRequest;
-import io.byssus.tables.SnapshotRequests;
-import io.byssus.tables.TableInput;
+import io.byssus.tables.TableKind.Trait;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TablePatterns;
 import java.time.Clock;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ExecutorService;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.InterruptException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** This process' part of a generation of a sink. */
-public final class SinkRun implements GenerationRun {
+/** Runs this process's part of a sink's generation, whose target is a {@link RowTargetSpec}. */
+final class SinkRun implements GenerationRun {
   private static final Logger log = LoggerFactory.getLogger(SinkRun.class);
 
   private final SinkNames names;
   private final SinkSpec spec;
-  private final ReplayerContext context;
-  private final SinkInput input;
+  private final RowTargetSpec targetSpec;
+  private final SinkGeneration own;
   private final SinkTarget target;
   private final OffsetBackup backup;
   private final ResultSink sink;
@@ -61,12 +49,14 @@ public final class SinkRun implements GenerationRun {
   private volatile String unserved = "";
   private volatile String progress = "";
 
-  private SinkRun(RunnableGeneration generation, ReplayerContext context) {
-    this.context = context;
-    spec = (SinkSpec) generation.spec();
+  private SinkRun(
+      RowTargetSpec targetSpec, RunnableGeneration generation, ReplayerContext context) {
+    this.targetSpec = targetSpec;
+    own = SinkGeneration.of(generation, context);
+    spec = own.spec();
     unmatched.addAll(spec.tables());
-    names = SinkNames.of(generation, context);
-    input = SinkInput.of(spec, names, generation.inputs().get(spec.from()), context);
+    names = own.names();
+    SinkInput input = SinkInput.of(spec, names, generation.inputs().get(spec.from()), context);
     backup = new OffsetBackup(context.kafka(), context.clusterName(), names.group());
     var deadLetters =
         new DeadLetterTopic(
@@ -83,7 +73,7 @@ public final class SinkRun implements GenerationRun {
             new RejectionPlanner(Ticker.systemTicker()),
             probes,
             Clock.systemUTC());
-    target = target(history);
+    target = targetSpec.writer(own, input, history, backup);
     sink =
         new ResultSink(
             names.group(),
@@ -99,23 +89,22 @@ public final class SinkRun implements GenerationRun {
         spec.derived()
             .filter(
                 table ->
-                    !table.from().kind().equals(TableInput.VIEW)
-                        || target instanceof CacheInvalidation)
-            .map(table -> new ResultRepairLoop(names, history, target, this::generations, context));
+                    !Trait.DOCUMENTS.holdsFor(table.from()) || target.invalidation().isPresent())
+            .map(table -> new ResultRepairLoop(names, history, target, own::generations, context));
     copy = input.copy().map(plan -> TrackerRun.start(plan, context));
   }
 
   /** Starts it. Only a restored cluster, or a sink with a new login, contacts the target first. */
-  public static SinkRun start(RunnableGeneration generation, ReplayerContext context) {
-    SharedTargets.requireWritable(
-        (SinkSpec) generation.spec(), SinkNames.of(generation, context), context);
-    if (generation.connection().previousSpec().isPresent()) {
-      TargetLogin.check(
-          ((SinkSpec) generation.spec()).target(),
-          context.secrets(),
-          generation.definition().name());
+  static SinkRun start(
+      RowTargetSpec targetSpec, RunnableGeneration generation, ReplayerContext context) {
+    SinkGeneration own = SinkGeneration.of(generation, context);
+    if (context.ownership().get().awaitsTakeOver()) {
+      targetSpec.requireUnshared(own);
     }
-    SinkRun run = new SinkRun(generation, context);
+    if (generation.connection().previousSpec().isPresent()) {
+      targetSpec.checkLogin(own.names().sink(), context.secrets());
+    }
+    SinkRun run = new SinkRun(targetSpec, generation, context);
     run.sink.start();
     run.repairs.ifPresent(ResultRepairLoop::start);
     return run;
@@ -125,67 +114,8 @@ public final class SinkRun implements GenerationRun {
     return sink.assigned();
   }
 
-  private List<GenerationDescription> generations() {
-    return context.client().definitions().get(TableInput.SINK, names.sink()).generations();
-  }
-
-  private SinkTarget target(TopicHistory history) {
-    if (spec.target() instanceof SinkSpec.OpenSearch) {
-      return new LateWriteGuard(
-          OpenSearchTarget.of(spec, names, context),
-          history::deletions,
-          Clock.systemUTC(),
-          Threads.pool("sink-late-writes", 1));
-    }
-    if (spec.target() instanceof SinkSpec.Redis redis) {
-      KeyExpression name = new KeyExpression(redis.key());
-      RedisServer server = new RedisServer(redis, context.secrets()::apply, names.sink());
-      return redis.mode() == SinkSpec.RedisMode.WRITE
-          ? new RedisRows(
-              server,
-              name,
-              names,
-              input.generation(),
-              context.ownership(),
-              () ->
-                  RedisRole.of(
-                      names.generation(),
-                      redis,
-                      generations(),
-                      () -> backup.isEmpty(names.group())),
-              history,
-              spec.derived().isPresent() ? Optional.empty() : Optional.of(this::requestSnapshots))
-          : new CacheInvalidation(server, name, redis.fillTime());
-    }
-    if (spec.target() instanceof SinkSpec.Memcached memcached) {
-      return new CacheInvalidation(
-          new MemcachedServers(memcached.addresses()),
-          new KeyExpression(memcached.key()),
-          memcached.fillTime());
-    }
-    return new NamespaceTarget(context.client(), names::namespace);
-  }
-
-  /** Requests a snapshot of each captured table of the sink. */
-  private void requestSnapshots() {
-    try (Topics topics = context.kafka().topics(context.clusterName())) {
-      List<SnapshotRequest> requests =
-          topics.names().stream()
-              .map(input.topics()::table)
-              .filter(table -> table.filter(spec::carries).isPresent())
-              .map(table -> new SnapshotRequest(table, List.of()))
-              .toList();
-      log.warn(
-          "Requesting new snapshots from change source {}, because Redis may have lost changes",
-          spec.from().name());
-      new SnapshotRequests(context.kafka()).add(input.topics(), requests);
-    } catch (InterruptedException e) {
-      throw new InterruptException(e);
-    }
-  }
-
-  /** Removes what a generation has left. May be repeated, and run by several replayers at once. */
-  public static void remove(RunnableGeneration generation, ReplayerContext context) {
+  /** Removes a generation's topics, groups and namespaces. May be repeated, also concurrently. */
+  static void remove(RunnableGeneration generation, ReplayerContext context) {
     SinkNames names = SinkNames.of(generation, context);
     SinkSpec spec = (SinkSpec) generation.spec();
     List<String> namespaces =
@@ -200,10 +130,6 @@ public final class SinkRun implements GenerationRun {
       groups.addAll(ResultRepairLoop.groups(names));
     }
     StreamsRemoval.remove(context, names.group(), groups, namespaces);
-    if (spec.target() instanceof SinkSpec.OpenSearch) {
-      SharedTargets.removeIndexes(
-          names, context.ownership().get(), () -> OpenSearchTarget.of(spec, names, context));
-    }
   }
 
   @Override
@@ -223,8 +149,7 @@ public final class SinkRun implements GenerationRun {
       all.addParts(PartStates.running("offsets", Role.NOTICE).addAllWarnings(missed));
     }
     if (!unserved.isEmpty()) {
-      all.addParts(
-          unserved(spec.target() instanceof SinkSpec.Redis ? "redis" : "aliases", unserved));
+      all.addParts(unserved(targetSpec.servingPart(), unserved));
     }
     if (!progress.isEmpty()) {
       all.addParts(PartStates.running("rewrite", Role.AUXILIARY).setProgress(progress));
@@ -245,12 +170,7 @@ public final class SinkRun implements GenerationRun {
                       + "' lists those that remain"));
     }
     unmatched.forEach(entry -> all.addParts(unmatched(entry, ready)));
-    if (spec.target() instanceof SinkSpec.Namespaces) {
-      sink.complete().stream()
-          .sorted(Comparator.comparing(TableName::toString))
-          .collect(groupingBy(table -> spec.served(names.sink(), table), TreeMap::new, toList()))
-          .forEach((name, tables) -> serve(name, tables, all));
-    }
+    targetSpec.reportNamespaces(own, sink.complete(), all);
     return all.build();
   }
 
@@ -271,27 +191,6 @@ public final class SinkRun implements GenerationRun {
                 text + "; check 'tables', which is case-sensitive, and the source's errors")
             .build()
         : part.setProgress(text + " yet").build();
-  }
-
-  /**
-   * A name that several tables would have is requested for none. The control plane never takes a
-   * name from a generation that serves, so it stays with the table that had it first.
-   */
-  private void serve(String name, List<TableName> tables, GenerationReport.Builder all) {
-    Optional<String> problem =
-        tables.size() > 1
-            ? Optional.of(
-                ("the tables %s would all be served as %s, but a namespace can hold only one table."
-                        + " If one of the tables already uses this name, it keeps the name. Add"
-                        + " {database} to namespaces.name, or use separate sinks")
-                    .formatted(tables, name))
-            : NamespaceNames.problem(name).map(why -> "the namespace name for this table " + why);
-    problem.ifPresentOrElse(
-        why ->
-            all.addParts(
-                PartStates.failing(
-                    tables.get(0) + " name", Role.AUXILIARY, Reason.NAME_CONFLICT, why)),
-        () -> all.putNamespaces(name, names.namespace(tables.get(0))));
   }
 
   private static PartStatus unserved(String part, String why) {

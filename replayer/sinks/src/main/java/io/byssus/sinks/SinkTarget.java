@@ -2,6 +2,7 @@ package io.byssus.sinks;
 
 import io.byssus.tables.TableName;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -51,6 +52,11 @@ public interface SinkTarget extends AutoCloseable {
   /** How many batches of a partition may be with it at a time, in no order. */
   default int batchesAtATime() {
     return 1;
+  }
+
+  /** This target, if it invalidates a cache. A switch of generations then invalidates every row. */
+  default Optional<CacheInvalidation> invalidation() {
+    return Optional.empty();
   }
 
   /** Gives up what is open. */

@@ -25,13 +25,13 @@ public record Sweep(long until, List<String> partitionKeys, boolean afterMigrati
   }
 
   /** Whether it removes a row of its partition that has this version. */
-  boolean covers(RowKey key, long version) {
+  public boolean covers(RowKey key, long version) {
     return version <= until
         && (partitionKeys.isEmpty() || partitionKeys.contains(key.partitionKey()));
   }
 
   /** The change by which it removes a row. */
-  RowChange deletion(RowKey key) {
+  public RowChange deletion(RowKey key) {
     return new RowChange(key, new TableRecord.Deleted(key), until - 1, ByteString.EMPTY, 0);
   }
 }

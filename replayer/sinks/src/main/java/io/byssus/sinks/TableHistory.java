@@ -3,7 +3,7 @@ package io.byssus.sinks;
 import java.util.List;
 
 /** The topics that a sink's generation reads, for writing their rows again. Its calls block. */
-interface TableHistory {
+public interface TableHistory {
   /** The partitions of all its tables, in the same order in every process. */
   List<TablePartition> all();
 

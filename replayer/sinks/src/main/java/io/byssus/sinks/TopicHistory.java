@@ -32,7 +32,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param rejections shared by all writes of the sink
  * @param probes runs the probes of {@link OutageGuard}
  */
-record TopicHistory(
+public record TopicHistory(
     KafkaClients kafka,
     ChangeTopics topics,
     Predicate<TableName> wanted,
@@ -194,7 +194,7 @@ record TopicHistory(
   }
 
   /** The later changes that have removed some rows of a partition. */
-  List<RowChange> deletions(TablePartition partition, List<RowChange> rows) {
+  public List<RowChange> deletions(TablePartition partition, List<RowChange> rows) {
     var later = new LaterDeletions(rows);
     TopicPartition source = inKafka(partition);
     long first = rows.stream().mapToLong(RowChange::offset).min().orElse(Long.MAX_VALUE);

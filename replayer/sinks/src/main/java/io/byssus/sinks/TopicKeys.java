@@ -9,7 +9,7 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
 /** Lists the keys of all records in a table's topic, including deletions. Not thread-safe. */
-final class TopicKeys implements AutoCloseable {
+public final class TopicKeys implements AutoCloseable {
   private static final int PAGE = 5_000;
 
   private final TopicReader reader;
@@ -18,17 +18,17 @@ final class TopicKeys implements AutoCloseable {
   private long next;
   private long end;
 
-  TopicKeys(KafkaClients kafka, String topic) {
+  public TopicKeys(KafkaClients kafka, String topic) {
     this.reader = new TopicReader(kafka, "byssus-verification");
     this.topic = topic;
   }
 
-  int partitions() {
+  public int partitions() {
     return reader.partitions(topic).size();
   }
 
   /** The next keys; empty at the end. */
-  Set<RowKey> next() {
+  public Set<RowKey> next() {
     Set<RowKey> keys = new HashSet<>();
     while (keys.isEmpty() && (next < end || advance())) {
       boolean ended =

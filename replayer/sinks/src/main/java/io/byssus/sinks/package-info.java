@@ -1,5 +1,6 @@
 /**
- * Sinks: they carry the rows that change sources capture to where they are wanted. {@link
- * io.byssus.sinks.SinkLoop} does the work, a {@link io.byssus.sinks.SinkTarget} is where to.
+ * The engine of sinks. {@link io.byssus.sinks.SinkLoop} copies rows from Kafka to a {@link
+ * io.byssus.sinks.SinkTarget}. Each target is a subpackage with a {@link
+ * io.byssus.sinks.TargetSpec}.
  */
 package io.byssus.sinks;

@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Map;
 
 /** Clusters that all have the name "test". */
-final class Clusters {
+public final class Clusters {
   private Clusters() {}
 
   /** A cluster that was never restored, with one generation that it has tagged. */
-  static Ownership tagging(String id, int generation) {
+  public static Ownership tagging(String id, int generation) {
     return new Ownership(
         new Lineage(id, List.of(), List.of(), false, false),
         "test",
@@ -19,7 +19,7 @@ final class Clusters {
   }
 
   /** A successor of "original" with generation 1 frozen, and one generation rebuilt. */
-  static Ownership successor(String id, int rebuilt, String... displaced) {
+  public static Ownership successor(String id, int rebuilt, String... displaced) {
     Ancestor original = Ancestor.newBuilder().setClusterId("original").setName("test").build();
     return new Ownership(
         new Lineage(id, List.of(original), List.of(displaced), true, false),
@@ -28,7 +28,7 @@ final class Clusters {
   }
 
   /** A cluster that was restored from "original", and has rebuilt a frozen generation. */
-  static Ownership restored(
+  public static Ownership restored(
       Map.Entry<Integer, String> frozenWithCreator, int rebuilt, boolean takenOver) {
     Ancestor original = Ancestor.newBuilder().setClusterId("original").setName("test").build();
     return new Ownership(

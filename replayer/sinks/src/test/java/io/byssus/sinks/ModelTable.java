@@ -17,7 +17,7 @@ import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.record.TimestampType;
 
 /** A table and its topic, for the models that run a sink's own classes. */
-final class ModelTable {
+public final class ModelTable {
   static final TableName NAME = new TableName("shop", "orders");
 
   final List<List<ConsumerRecord<byte[], byte[]>>> partitions = new ArrayList<>();
@@ -27,7 +27,7 @@ final class ModelTable {
 
   private long timestampMs;
 
-  ModelTable(int count) {
+  public ModelTable(int count) {
     IntStream.range(0, count).forEach(number -> partitions.add(new ArrayList<>()));
   }
 
@@ -35,12 +35,12 @@ final class ModelTable {
     return row.state() instanceof TableRecord.Written written ? written.row().toStringUtf8() : "";
   }
 
-  TablePartition partition(int number) {
+  public TablePartition partition(int number) {
     return new TablePartition(NAME, number, partitions.size(), true, true);
   }
 
   /** Writes a row that has a field with this name, and a value that no other change has. */
-  RowChange put(int id, String field) {
+  public RowChange put(int id, String field) {
     var record = change(id, "{\"op\":\"u\",\"after\":{\"" + field + "\":" + timestampMs + "}}");
     var write = (PartitionBatch.Write) PartitionBatch.of(List.of(record)).steps().get(0);
     RowChange row = write.changes().latest().get(0);

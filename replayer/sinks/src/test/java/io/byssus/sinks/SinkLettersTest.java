@@ -3,6 +3,7 @@ package io.byssus.sinks;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.byssus.definitions.DefinitionName;
 import io.byssus.kafka.EmbeddedKafka;
 import io.byssus.proto.changes.v1.DeadLetter;
 import io.byssus.proto.changes.v1.ListDeadLettersResponse;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 class SinkLettersTest {
   private static final TableName ORDERS = new TableName("shop", "orders");
+  private static final DefinitionName SHOP = new DefinitionName("ChangeSource", "shop");
   private static final ChangeTopics SOURCE = ChangeTopics.of("test", "shop", 3);
 
   @TempDir static Path directory;
@@ -63,7 +65,7 @@ class SinkLettersTest {
     assertEquals(
         ListDeadLettersResponse.getDefaultInstance(),
         new DeadLetterReader(config, none).list(0, 100));
-    assertEquals(0, letters.replay(none));
+    assertEquals(0, letters.replayRows(none, SHOP));
   }
 
   @Test
@@ -91,9 +93,9 @@ class SinkLettersTest {
     bury(topic, "{\"id\":1,\"line\":1}", "{\"id\":1,\"line\":2}", "{\"id\":17,\"line\":1}");
     int before = requests().size();
 
-    assertEquals(3, letters.replay(topic));
+    assertEquals(3, letters.replayRows(topic, SHOP));
     assertEquals(List.of(), keys(new DeadLetterReader(config, topic).list(0, 100)));
-    assertEquals(0, letters.replay(topic));
+    assertEquals(0, letters.replayRows(topic, SHOP));
     List<SnapshotRequest> asked = requests();
     assertEquals(
         List.of(new SnapshotRequest(Optional.of(ORDERS), List.of("1", "17"))),
@@ -108,7 +110,7 @@ class SinkLettersTest {
   void whereARowCannotBeNamedItsTableIsReadAnew(TestInfo test) throws Exception {
     String topic = topic(test);
     bury(topic, "{\"id\":1}", "no JSON");
-    letters.replay(topic);
+    letters.replayRows(topic, SHOP);
     List<SnapshotRequest> asked = requests();
     assertEquals(new SnapshotRequest(Optional.of(ORDERS), List.of()), asked.get(asked.size() - 1));
   }
@@ -119,7 +121,7 @@ class SinkLettersTest {
     ViewNames view = new ViewNames("test", "pages", 5);
     create(view.notifications());
     bury(topic, view.topics().topic(view.documents()), 0, "{\"id\":\"1\"}");
-    assertEquals(1, letters.replay(topic));
+    assertEquals(1, letters.replayRows(topic, new DefinitionName("View", "pages")));
     List<String> notified = new ArrayList<>();
     read(
         view.notifications(),

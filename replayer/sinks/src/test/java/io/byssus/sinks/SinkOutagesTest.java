@@ -2,7 +2,6 @@ package io.byssus.sinks;
 
 import static io.byssus.sinks.SinkTargetContract.TABLE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -19,6 +18,9 @@ import io.byssus.opensearch.EmbeddedOpenSearch;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.sinks.opensearch.OpenSearchSpec;
+import io.byssus.sinks.opensearch.SearchClient;
+import io.byssus.sinks.redis.RedisSpec;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.RowKey;
 import io.byssus.testkit.Program;
@@ -33,7 +35,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
@@ -58,8 +59,8 @@ final class SinkOutagesTest {
   private static EmbeddedKafka broker;
   private static KafkaClients kafka;
   private static EmbeddedOpenSearch node;
-  private static SinkSpec.OpenSearch searchSpec;
-  private static OpenSearchServer search;
+  private static OpenSearchSpec searchSpec;
+  private static SearchClient search;
 
   @BeforeAll
   static void start() throws Exception {
@@ -67,14 +68,14 @@ final class SinkOutagesTest {
     kafka = new KafkaClients(broker.bootstrapServers());
     node = EmbeddedOpenSearch.start(folder.resolve("search"));
     searchSpec =
-        new SinkSpec.OpenSearch(
+        new OpenSearchSpec(
             node.url(),
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            "",
+            new NameTemplate(""),
             Optional.of(Duration.ofHours(1)));
-    search = new OpenSearchServer(searchSpec, file -> file);
+    search = new SearchClient(node.url());
   }
 
   @AfterAll
@@ -91,7 +92,7 @@ final class SinkOutagesTest {
       orders.put(IDS);
       orders.endSnapshot(new long[SourceTopic.PARTITIONS]);
       await().until(() -> sink.report().getReady());
-      search.ask("PUT", index + "/_mapping", Map.of("dynamic", "strict"));
+      search.setDynamicMapping(index, "strict");
 
       // A snapshot after a column was added. Its sweep would remove every old document.
       long[] begin = orders.ends();
@@ -102,7 +103,7 @@ final class SinkOutagesTest {
       awaitLongOutage(sink, "strict_dynamic_mapping_exception");
       assertEquals(100, count(index, "id"));
 
-      search.ask("PUT", index + "/_mapping", Map.of("dynamic", "true"));
+      search.setDynamicMapping(index, "true");
       await().until(() -> count(index, "added") == 100 && !errors(sink).contains("rejected"));
       assertEquals(0, sink.deadLetters());
 
@@ -230,55 +231,6 @@ final class SinkOutagesTest {
     assertTrue(failure.getMessage().contains("has removed this replayer"), failure::toString);
   }
 
-  @Test
-  void theWeekOfEarlierReleasesIsShortenedAfterTheUpgradeWhichFreesHeap() {
-    var upgraded = new AtomicBoolean();
-    var table = new ModelTable(1);
-    var from = new TablePartition(TABLE, 0, 1, false, false);
-    var ownership = Ownership.of("id", "test");
-    var retention = new DeleteRetention(Optional.empty(), upgraded::get);
-    try (var target =
-        new OpenSearchTarget(search, 3, () -> ownership, retention, name -> "heap", false)) {
-      List<RowChange> rows = IntStream.range(0, 20_000).mapToObj(i -> table.put(i, "a")).toList();
-      target.write(from, new RowChanges(rows)).join();
-      target.sweep(from, new Sweep(20_000, List.of())).join();
-      assertEquals(0, count("/heap-3", "a"));
-      retention.shorten(search, "heap-3");
-      assertTrue(settings("heap-3").contains("gc_deletes=604800s"));
-      long before = versionMapBytes();
-
-      upgraded.set(true);
-      await()
-          .until(
-              () ->
-                  target.serve(Set.of(TABLE)).isEmpty()
-                      && settings("heap-3").contains("gc_deletes=300s"));
-      assertEquals(Map.of("index.gc_deletes", "300s"), retention.settings());
-
-      // The period also applies to existing markers. The test shortens it to one second.
-      search.ask("PUT", "/heap-3/_settings", Map.of("index.gc_deletes", "1s"));
-      await().until(() -> versionMapBytes() < before / 100);
-      System.out.printf("20000 deletions: %d bytes, then %d%n", before, versionMapBytes());
-
-      search.ask("PUT", "/heap-3/_settings", Map.of("index.gc_deletes", "7d"));
-      new DeleteRetention(Optional.empty(), () -> true).shorten(search, "heap-3");
-      assertFalse(settings("heap-3").contains("gc_deletes=300s"));
-    }
-  }
-
-  private static long versionMapBytes() {
-    search.ask("POST", "/heap-3/_refresh", Map.of());
-    Object value = search.ask("GET", "/heap-3/_stats/segments", Map.of()).body();
-    for (String field : List.of("_all", "total", "segments", "version_map_memory_in_bytes")) {
-      value = ((Map<?, ?>) value).get(field);
-    }
-    return (Long) value;
-  }
-
-  private static String settings(String index) {
-    return search.ask("GET", "/" + index + "/_settings", Map.of()).body().toString();
-  }
-
   /** The outage lasts until the probes have also tried the table's older rows. */
   private static void awaitLongOutage(GenerationRun sink, String cause) {
     await()
@@ -300,18 +252,16 @@ final class SinkOutagesTest {
   }
 
   private static long count(String index, String field) {
-    search.ask("POST", index + "/_refresh", Map.of());
-    var query = Map.of("query", Map.of("exists", Map.of("field", field)));
-    return (Long) search.ask("POST", index + "/_count", query).body().get("count");
+    return search.count(index, field);
   }
 
-  private static SinkSpec.Redis redisSpec(int port) {
-    return new SinkSpec.Redis(
+  private static RedisSpec redisSpec(int port) {
+    return new RedisSpec(
         new HostPort("127.0.0.1", port),
         Optional.empty(),
         Optional.empty(),
         "'order:' + key.id",
-        SinkSpec.RedisMode.WRITE,
+        RedisSpec.Mode.WRITE,
         Duration.ofSeconds(1),
         Optional.empty());
   }
@@ -325,9 +275,9 @@ final class SinkOutagesTest {
   }
 
   /** A generation without a tag, which needs no client of a cluster. */
-  private static GenerationRun sink(String name, SinkSpec.Target target) {
+  private static GenerationRun sink(String name, TargetSpec target) {
     var source = new DefinitionName("ChangeSource", name);
-    return SinkRun.start(
+    return target.start(
         new RunnableGeneration(
             2,
             new DefinitionName("Sink", name),

@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** What every target promises that holds rows. */
-interface SinkTargetContract {
+public interface SinkTargetContract {
   TableName TABLE = new TableName("shop", "orders");
 
   /** A target that is empty. */

@@ -73,7 +73,7 @@ public record ChangeSourceSpec(
   public boolean skips(TableName table) {
     var selection = new TableSelection(tables, excluded, leftOut, masked);
     return selection.excludes(table)
-        || (!(origin instanceof DynamoDbOrigin) && selection.skipsAsShadow(table));
+        || (origin.hasShadowTables() && selection.skipsAsShadow(table));
   }
 
   private static final class Kind implements DefinitionKind<ChangeSourceSpec> {
@@ -149,14 +149,17 @@ public record ChangeSourceSpec(
 
     @Override
     public void check(String name, ChangeSourceSpec value, Section spec) {
-      if (!value.excluded().isEmpty() && value.origin() instanceof NamespaceOrigin) {
+      Origin origin = value.origin();
+      if (origin == null) {
+        // The missing block is already reported.
+        return;
+      }
+      if (!value.excluded().isEmpty() && !origin.tables().isEmpty()) {
         spec.problem("exclude", "remove it; this source always captures " + value.tables().get(0));
       }
-      boolean hides = !value.leftOut().isEmpty() || !value.masked().isEmpty();
-      if (hides && value.origin() instanceof NamespaceOrigin) {
-        spec.problem(
-            value.leftOut().isEmpty() ? "maskColumns" : "leaveOutColumns",
-            "remove it; values of a namespace are captured whole, and a view can select fields");
+      if (!value.leftOut().isEmpty() || !value.masked().isEmpty()) {
+        String setting = value.leftOut().isEmpty() ? "maskColumns" : "leaveOutColumns";
+        origin.whyNoHiddenColumns().ifPresent(why -> spec.problem(setting, "remove it; " + why));
       }
     }
 
@@ -172,18 +175,12 @@ public record ChangeSourceSpec(
 
     @Override
     public Map<String, Integer> settingFormats(ChangeSourceSpec spec) {
-      Map<String, Integer> formats = new TreeMap<>();
+      Map<String, Integer> formats = new TreeMap<>(spec.origin().settingFormats());
       if (!spec.excluded().isEmpty()) {
         formats.put("exclude", 4);
       }
       if (spec.snapshotRowsPerSecond() > 0) {
         formats.put("snapshotRowsPerSecond", 4);
-      }
-      if (spec.origin() instanceof PostgresOrigin postgres && postgres.publication().isPresent()) {
-        formats.put("publication", 4);
-      }
-      if (spec.origin() instanceof DynamoDbOrigin dynamo && dynamo.streamsEndpoint().isPresent()) {
-        formats.put("streamsEndpoint", 4);
       }
       return formats;
     }
@@ -210,7 +207,7 @@ public record ChangeSourceSpec(
 
     @Override
     public boolean writesOutside(ChangeSourceSpec spec) {
-      return spec.origin() instanceof PostgresOrigin;
+      return spec.origin().writesOutside();
     }
 
     @Override

@@ -1,7 +1,5 @@
 package io.byssus.tables;
 
-import java.util.Optional;
-
 /**
  * How the documents of a view are asked for anew: by a record in a topic beside theirs, in the
  * partition of the same number, with the same key.
@@ -15,14 +13,6 @@ public final class DocumentNotifications {
   /** The topic of notifications beside a view's other topics. */
   public static String topic(ChangeTopics view) {
     return view.prefix() + "notifications";
-  }
-
-  /** As {@link #topic}, by the topic of a view's documents; empty where it is another's topic. */
-  public static Optional<String> beside(String topic) {
-    ChangeTopics topics = ChangeTopics.ofTable(topic);
-    return topics.prefix().split("[.]", -1)[1].equals(VIEWS)
-        ? Optional.of(topic(topics))
-        : Optional.empty();
   }
 
   /** The value of one after which a document is written even if it has not changed. */

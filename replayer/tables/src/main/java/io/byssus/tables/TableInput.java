@@ -4,6 +4,7 @@ import io.byssus.definitions.DefinitionName;
 import io.byssus.runtime.config.Section;
 import io.byssus.runtime.config.Setting;
 import io.byssus.runtime.config.Spelling;
+import io.byssus.tables.TableKind.Trait;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,7 +24,7 @@ public record TableInput(DefinitionName from, TableName table) {
   public static final String SINK = "Sink";
 
   /** The kinds whose results are tables. Their specs implement {@link DerivedTable}. */
-  public static final List<String> KINDS = List.of(SIGNAL, SEGMENT, SESSION, AGGREGATE, VIEW, SINK);
+  public static final List<String> KINDS = TableKind.derived();
 
   /** The cluster format from which a definition may name a table as {@code KIND/NAME}. */
   public static final int FORMAT = 4;
@@ -35,7 +36,7 @@ public record TableInput(DefinitionName from, TableName table) {
 
   /** The results of a definition. Those of a segment are its current members. */
   public static TableInput derived(DefinitionName definition) {
-    String group = definition.kind().equals(SEGMENT) ? "members" : "results";
+    String group = Trait.MEMBERS.holdsFor(definition) ? "members" : "results";
     return new TableInput(definition, new TableName(group, definition.name()));
   }
 
@@ -106,13 +107,9 @@ public record TableInput(DefinitionName from, TableName table) {
    */
   public static ChangeTopics topics(String cluster, DefinitionName from, int generation) {
     String family =
-        switch (from.kind()) {
-          case ChangeTopics.SOURCE_KIND -> "changes";
-          case VIEW -> DocumentNotifications.VIEWS;
-          case SINK -> "sink";
-          case SIGNAL, SEGMENT, SESSION, AGGREGATE -> "signals";
-          default -> throw new IllegalArgumentException(from + " has no table");
-        };
+        TableKind.of(from)
+            .orElseThrow(() -> new IllegalArgumentException(from + " has no table"))
+            .topicFamily();
     return new ChangeTopics(
         String.join(".", cluster, family, from.name(), Integer.toUnsignedString(generation), ""));
   }

@@ -3,7 +3,7 @@ package io.byssus.cli.suggest;
 import io.byssus.model.ByssusException;
 import io.byssus.model.NamespaceNames;
 import io.byssus.runtime.config.Spelling;
-import io.byssus.sinks.SinkSpec;
+import io.byssus.sinks.NameTemplate;
 import io.byssus.tables.TableName;
 import io.byssus.tables.origin.Table;
 import io.byssus.views.spec.ViewJoin;
@@ -60,7 +60,7 @@ final class Suggestion {
     List<String> notMirrored = new ArrayList<>();
     for (String table : tables.keySet()) {
       String namespace =
-          source + "-" + SinkSpec.namePart(ambiguous ? table : TableName.parse(table).table());
+          source + "-" + NameTemplate.part(ambiguous ? table : TableName.parse(table).table());
       (NamespaceNames.problem(namespace).isEmpty() && namespaces.add(namespace)
               ? mirrored
               : notMirrored)

@@ -163,6 +163,11 @@ public final class BinlogDatabase implements Database {
   }
 
   @Override
+  public boolean keepsSchemaHistory() {
+    return true;
+  }
+
+  @Override
   public ChangeStream stream() {
     return new BinlogTask();
   }

@@ -53,6 +53,11 @@ public interface Database {
     return Optional.empty();
   }
 
+  /** Whether its stream stores the history of table definitions in a Kafka topic. */
+  default boolean keepsSchemaHistory() {
+    return false;
+  }
+
   /** Creates a stream that is not started yet. */
   ChangeStream stream();
 

@@ -43,7 +43,11 @@ public final class NamespaceDatabase implements Database {
 
   /** The namespace of a connector, read by the client in {@link ClusterClients}. */
   public NamespaceDatabase(Map<String, String> config) {
-    this(new NamespaceOrigin(config.get(NAME)), ClusterClients.of(config));
+    this(config, ClusterClients.of(config));
+  }
+
+  NamespaceDatabase(Map<String, String> config, ByssusClient client) {
+    this(new NamespaceOrigin(config.get(NAME)), client);
   }
 
   /** The connector settings of an origin. */

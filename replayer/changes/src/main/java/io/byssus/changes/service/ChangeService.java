@@ -27,7 +27,7 @@ import io.byssus.proto.internal.v1.ReadColumnsResponse;
 import io.byssus.runtime.Rpcs;
 import io.byssus.runtime.access.Caller;
 import io.byssus.runtime.kafka.KafkaClients;
-import io.byssus.sinks.SinkSpec;
+import io.byssus.sinks.kind.SinkKind;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.SnapshotRequest;
@@ -66,7 +66,7 @@ public final class ChangeService implements BindableService {
         context.kafka(),
         context::clusterName,
         context.generations(ChangeSourceSpec.KIND.name()),
-        context.generations(SinkSpec.KIND.name()),
+        context.generations(SinkKind.KIND.name())::findRunning,
         derivedGenerations(context),
         SubscriptionHost.of(context),
         request -> CatalogService.call(context, request),
@@ -77,7 +77,7 @@ public final class ChangeService implements BindableService {
       KafkaClients kafka,
       Supplier<String> cluster,
       ServedGenerations generations,
-      ServedGenerations sinks,
+      Function<String, Generation> runningSinks,
       Function<DefinitionName, List<Generation>> derived,
       SubscriptionHost subscriptions,
       Function<ReadColumnsRequest, ReadColumnsResponse> catalogs,
@@ -85,7 +85,7 @@ public final class ChangeService implements BindableService {
     this.kafka = kafka;
     this.cluster = cluster;
     this.generations = generations;
-    this.letters = new DeadLetterCalls(kafka, cluster, sinks, derived);
+    this.letters = new DeadLetterCalls(kafka, cluster, runningSinks, derived);
     this.catalogs = catalogs;
     this.derived = derived;
     this.subscriptions = subscriptions;

@@ -3,7 +3,6 @@ package io.byssus.changes.service;
 import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.Needs;
-import io.byssus.definitions.family.ServedGenerations;
 import io.byssus.definitions.yaml.DefinitionKinds;
 import io.byssus.definitions.yaml.Definitions;
 import io.byssus.model.ByssusException;
@@ -21,8 +20,9 @@ import io.byssus.runtime.access.Caller;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.sinks.DeadLetterReader;
-import io.byssus.sinks.SinkLetters;
-import io.byssus.sinks.webhook.WebhookLetters;
+import io.byssus.sinks.SinkNames;
+import io.byssus.sinks.SinkSpec;
+import io.byssus.sinks.kind.SinkKind;
 import io.byssus.tables.TableInput;
 import java.util.List;
 import java.util.Set;
@@ -42,17 +42,17 @@ final class DeadLetterCalls {
 
   private final KafkaClients kafka;
   private final Supplier<String> cluster;
-  private final ServedGenerations sinks;
+  private final Function<String, Generation> runningSinks;
   private final Function<DefinitionName, List<Generation>> generations;
 
   DeadLetterCalls(
       KafkaClients kafka,
       Supplier<String> cluster,
-      ServedGenerations sinks,
+      Function<String, Generation> runningSinks,
       Function<DefinitionName, List<Generation>> generations) {
     this.kafka = kafka;
     this.cluster = cluster;
-    this.sinks = sinks;
+    this.runningSinks = runningSinks;
     this.generations = generations;
   }
 
@@ -87,8 +87,10 @@ final class DeadLetterCalls {
       throw ByssusException.invalid(
           "sink", "must be the name of a sink; for other kinds, call RebuildDefinition");
     }
+    Generation running = runningSinks.apply(sink);
+    SinkSpec spec = Definitions.readStored(running.getYaml(), SinkKind.KIND);
     try {
-      long letters = new SinkLetters(kafka).replay(sinkTopic(sink, sinks.running(sink)));
+      long letters = spec.target().replayDeadLetters(spec, names(sink, running), kafka);
       return ReplayDeadLettersResponse.newBuilder().setLetters(letters).build();
     } catch (InterruptedException e) {
       throw ChangeService.interrupted(e);
@@ -124,7 +126,9 @@ final class DeadLetterCalls {
     return new DeadLetterReader(
         kafka,
         sink
-            ? sinkTopic(name.name(), serving.getNumber())
+            ? Definitions.readStored(serving.getYaml(), SinkKind.KIND)
+                .target()
+                .deadLetterTopic(names(name.name(), serving), kafka)
             : TableInput.topics(cluster.get(), name, serving.getNumber()).deadLetters());
   }
 
@@ -151,8 +155,7 @@ final class DeadLetterCalls {
     return name;
   }
 
-  private String sinkTopic(String sink, int generation) {
-    return WebhookLetters.topic(kafka, cluster.get(), sink, generation)
-        .orElseGet(() -> SinkLetters.topic(cluster.get(), sink, generation));
+  private SinkNames names(String sink, Generation generation) {
+    return new SinkNames(cluster.get(), sink, generation.getNumber());
   }
 }

@@ -1,25 +1,21 @@
 package io.byssus.changes.source;
 
-import io.byssus.changes.binlog.BinlogDatabase;
+import io.byssus.changes.binlog.BinlogDriver;
 import io.byssus.changes.binlog.BinlogSettings;
 import io.byssus.changes.database.ChangeStream;
 import io.byssus.changes.database.Database;
 import io.byssus.changes.database.DatabaseCheck;
 import io.byssus.changes.database.SnapshotRate;
-import io.byssus.changes.dynamodb.DynamoDbDatabase;
-import io.byssus.changes.dynamodb.DynamoDbSettings;
-import io.byssus.changes.namespace.NamespaceDatabase;
-import io.byssus.changes.postgres.PostgresDatabase;
-import io.byssus.changes.postgres.PostgresSettings;
+import io.byssus.changes.database.SourceDriver;
+import io.byssus.changes.dynamodb.DynamoDbDriver;
+import io.byssus.changes.namespace.NamespaceDriver;
+import io.byssus.changes.postgres.PostgresDriver;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
-import io.byssus.tables.dynamodb.DynamoDbOrigin;
-import io.byssus.tables.mysql.DatabaseConnection;
-import io.byssus.tables.namespace.NamespaceOrigin;
-import io.byssus.tables.postgres.PostgresOrigin;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.config.ConfigDef;
@@ -59,6 +55,10 @@ public final class ChangeSourceConfig {
 
   private static final int PRODUCER_BUFFER_BYTES = 8 * 1024 * 1024;
 
+  private static final List<SourceDriver> DRIVERS =
+      List.of(
+          new BinlogDriver(), new DynamoDbDriver(), new NamespaceDriver(), new PostgresDriver());
+
   private ChangeSourceConfig() {}
 
   /**
@@ -91,7 +91,7 @@ public final class ChangeSourceConfig {
       config.put(SNAPSHOT_RATE, String.valueOf(spec.snapshotRowsPerSecond()));
     }
     clients.forEach((name, text) -> config.put(KAFKA + name, text));
-    config.putAll(origin(spec, identity, secrets, clients));
+    config.putAll(driver(spec).settings(spec, identity, secrets, clients));
     return config;
   }
 
@@ -119,35 +119,27 @@ public final class ChangeSourceConfig {
     return config;
   }
 
-  private static Map<String, String> origin(
-      ChangeSourceSpec spec,
-      String identity,
-      UnaryOperator<String> secrets,
-      Map<String, String> clients) {
-    if (spec.origin() instanceof NamespaceOrigin namespace) {
-      return NamespaceDatabase.settings(namespace);
-    }
-    if (spec.origin() instanceof DynamoDbOrigin dynamoDb) {
-      return DynamoDbSettings.of(dynamoDb, spec, secrets);
-    }
-    if (spec.origin() instanceof PostgresOrigin postgres) {
-      return PostgresSettings.of(postgres, spec, secrets);
-    }
-    return BinlogSettings.of((DatabaseConnection) spec.origin(), spec, identity, secrets, clients);
+  static SourceDriver driver(ChangeSourceSpec spec) {
+    return DRIVERS.stream()
+        .filter(driver -> driver.originType().isInstance(spec.origin()))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new IllegalStateException(
+                    "no driver captures " + spec.origin().describe().getType()));
   }
 
   /** The database that a connector's configuration names. */
   static Database database(Map<String, String> config) {
     String origin = config.getOrDefault(ChangeStream.ORIGIN, "");
-    return switch (origin) {
-      case "" -> new BinlogDatabase(config);
-      case DynamoDbOrigin.DATABASE -> new DynamoDbDatabase(config);
-      case NamespaceDatabase.ORIGIN -> new NamespaceDatabase(config);
-      case PostgresSettings.ORIGIN -> new PostgresDatabase(config);
-      default ->
-          throw new ConnectException(
-              "this replayer cannot capture " + origin + "; upgrade all replayers");
-    };
+    return DRIVERS.stream()
+        .filter(driver -> driver.id().equals(origin))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new ConnectException(
+                    "this replayer cannot capture " + origin + "; upgrade all replayers"))
+        .database(config);
   }
 
   /** The settings of the Kafka clients in a connector's configuration. */

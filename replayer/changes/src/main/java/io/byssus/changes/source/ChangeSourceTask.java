@@ -103,7 +103,7 @@ public final class ChangeSourceTask extends SourceTask {
             new Topics(clients.admin(prefix + "topics", kafka), names.cluster()),
             names,
             Integer.parseInt(config.get(ChangeSourceConfig.PARTITIONS)));
-    if (!config.containsKey(ChangeStream.ORIGIN)) {
+    if (server.keepsSchemaHistory()) {
       topics.createSchemaHistory();
     }
     published =

@@ -1,9 +1,9 @@
 package io.byssus.changes.source;
 
 import io.byssus.changes.namespace.ClusterClients;
-import io.byssus.changes.postgres.SlotMonitor;
 import io.byssus.clustermap.health.PartStates;
 import io.byssus.definitions.family.GenerationRun;
+import io.byssus.definitions.family.Ownership;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.proto.definitions.v1.GenerationState;
@@ -13,7 +13,6 @@ import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
-import io.byssus.tables.postgres.PostgresOrigin;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -47,12 +46,11 @@ public final class SourceRun implements GenerationRun {
     this.predecessor = new PredecessorCheck(generation, names, loaded, context);
   }
 
-  /** Starts to monitor the generation's replication slot, if its origin has one. */
+  /** Starts to monitor the objects that the generation has in its database, if it has any. */
   public static Optional<GenerationRun> monitor(
       RunnableGeneration generation, ReplayerContext context) {
-    return ((ChangeSourceSpec) generation.spec()).origin() instanceof PostgresOrigin postgres
-        ? Optional.of(new SlotMonitor(postgres, generation, context))
-        : Optional.empty();
+    return ChangeSourceConfig.driver((ChangeSourceSpec) generation.spec())
+        .monitor(generation, context);
   }
 
   /** Starts it; returns at once. */
@@ -73,8 +71,7 @@ public final class SourceRun implements GenerationRun {
    *
    * @throws IllegalStateException while its connector runs, which would create them again
    */
-  public static void remove(
-      RunnableGeneration generation, ReplayerContext context, SlotRemoval slots) {
+  public static void remove(RunnableGeneration generation, ReplayerContext context) {
     if (context.connectorStatus().apply(CONNECTOR).running()) {
       throw new IllegalStateException(
           "the change source's topics cannot be removed until its connector has stopped");
@@ -82,12 +79,26 @@ public final class SourceRun implements GenerationRun {
     ChangeTopics names = topics(generation, context);
     var spec = (ChangeSourceSpec) generation.spec();
     try (Topics topics = context.kafka().topics(context.clusterName())) {
-      // The other origins keep no state.
-      if (spec.origin() instanceof PostgresOrigin) {
-        slots.remove(generation, context, topics.names());
-      }
+      ChangeSourceConfig.driver(spec)
+          .remove(
+              generation,
+              context,
+              topics.names(),
+              any -> creatorConfig(generation, (ChangeSourceSpec) any, context));
       topics.delete(topic -> topic.startsWith(names.prefix()));
     }
+  }
+
+  /** The configuration with which the cluster that created a generation names its objects. */
+  private static Map<String, String> creatorConfig(
+      RunnableGeneration generation, ChangeSourceSpec spec, ReplayerContext context) {
+    int number = generation.number();
+    Ownership ownership = context.ownership().get();
+    ChangeTopics names =
+        ChangeTopics.of(ownership.creatorName(number), generation.definition().name(), number);
+    return ChangeSourceConfig.tagged(
+        ChangeSourceConfig.of(names, spec, context.kafka(), context.secrets()),
+        ownership.tag(number));
   }
 
   private static ChangeTopics topics(RunnableGeneration generation, ReplayerContext context) {

@@ -4,14 +4,12 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.TableReader;
-import io.byssus.changes.namespace.NamespaceDatabase;
-import io.byssus.client.ByssusClient;
+import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableName;
-import io.byssus.tables.namespace.NamespaceOrigin;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -57,9 +55,13 @@ public final class TableRows implements SourceRows, AutoCloseable {
     return new TableRows(ChangeSourceConfig.database(config).reader());
   }
 
-  /** The rows of a change source that reads a namespace. */
-  public static TableRows of(NamespaceOrigin origin, ByssusClient client) {
-    return new TableRows(new NamespaceDatabase(origin, client).reader());
+  /** The rows of a change source with any origin, including a namespace of this cluster. */
+  public static TableRows of(String source, ChangeSourceSpec spec, ReplayerContext context) {
+    ChangeTopics names = ChangeTopics.of(context.clusterName(), source, 0);
+    Map<String, String> config =
+        ChangeSourceConfig.of(names, spec, context.kafka(), context.secrets());
+    return new TableRows(
+        ChangeSourceConfig.driver(spec).database(config, context.client()).reader());
   }
 
   /**

@@ -2,10 +2,8 @@ package io.byssus.changes.verify;
 
 import com.google.protobuf.ByteString;
 import io.byssus.changes.source.TableRows;
-import io.byssus.model.Limits;
-import io.byssus.sinks.OutsideCopy;
+import io.byssus.sinks.TargetCopy;
 import io.byssus.tables.RowKey;
-import io.byssus.tables.TableRecord;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.Map;
@@ -26,17 +24,9 @@ interface Mirror {
   Keys keys();
 
   /** The digest that a row should have here; empty if this mirror cannot store it. */
-  default Optional<ByteString> expected(TableRows.Row row) {
-    if (row.key().bytes() > Limits.MAX_KEY_BYTES) {
-      return Optional.empty();
-    }
-    int bytes = row.json().size();
-    return Optional.of(
-        RowDigest.of(
-            bytes > Limits.MAX_VALUE_BYTES ? TableRecord.TooLarge.marker(bytes) : row.json()));
-  }
+  Optional<ByteString> expected(TableRows.Row row);
 
-  /** See {@link OutsideCopy#remover}. */
+  /** See {@link TargetCopy#remover}. */
   default Consumer<Set<RowKey>> remover(Collection<RowKey> keys) {
     return rows -> {};
   }

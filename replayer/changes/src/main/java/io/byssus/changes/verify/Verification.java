@@ -9,9 +9,10 @@ import io.byssus.proto.definitions.v1.PartStatus.Reason;
 import io.byssus.proto.operations.v1.OperationProgress;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
-import io.byssus.sinks.OutsideCopy;
+import io.byssus.sinks.SinkGeneration;
 import io.byssus.sinks.SinkNames;
 import io.byssus.sinks.SinkSpec;
+import io.byssus.sinks.TargetCopy;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.RowKey;
@@ -20,12 +21,12 @@ import io.byssus.tables.SnapshotRequests;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TablePatterns;
 import io.byssus.tables.ViewNames;
-import io.byssus.tables.namespace.NamespaceOrigin;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /** The operation that compares the tables of a sink with their mirrors. */
 public final class Verification {
@@ -89,7 +90,8 @@ public final class Verification {
   }
 
   private String run() throws DatabaseException, InterruptedException {
-    OutsideCopy.whyUnverifiable(spec())
+    spec()
+        .whyUnverifiable()
         .ifPresent(
             why -> {
               throw new IllegalStateException("this sink cannot be verified, because " + why);
@@ -108,15 +110,7 @@ public final class Verification {
                     new IllegalStateException(
                         "this replayer does not have the definition of the sink's change source"));
     List<TableName> tables = tables(database);
-    try (TableRows rows =
-        database.origin() instanceof NamespaceOrigin namespace
-            ? TableRows.of(namespace, context.client())
-            : TableRows.of(
-                context.clusterName(),
-                spec().from().name(),
-                database,
-                context.secrets()::apply,
-                context.kafka())) {
+    try (TableRows rows = TableRows.of(spec().from().name(), database, context)) {
       for (TableName table : tables) {
         compare(table, rows);
       }
@@ -156,14 +150,12 @@ public final class Verification {
     var view = new ViewNames(context.clusterName(), spec().from().name(), source());
     step("comparing " + spec().from());
     try (var documents = new ViewDocuments(view, places.group(), context);
-        OutsideCopy copy =
-            OutsideCopy.open(
-                spec(), places, source(), view.documents(), documents::keyNames, context)) {
+        TargetCopy copy = openCopy(view.documents(), documents::keyNames)) {
       Differences found =
           new TableComparison(
                   view.documents(),
                   documents,
-                  new OutsideMirror(copy),
+                  new TargetMirror(copy),
                   documents,
                   repair(view.documents()).map(any -> documents::writeAgain),
                   now -> report(now.compared(), now.left()))
@@ -178,15 +170,17 @@ public final class Verification {
 
   private void compare(TableName table, TableRows rows)
       throws DatabaseException, InterruptedException {
-    if (spec().target() instanceof SinkSpec.Namespaces) {
-      compare(
-          table, rows, new NamespaceMirror(context.client().namespace(places.namespace(table))));
-      return;
+    try (TargetCopy copy = openCopy(table, rows::keyNames)) {
+      compare(table, rows, new TargetMirror(copy));
     }
-    try (OutsideCopy copy =
-        OutsideCopy.open(spec(), places, source(), table, rows::keyNames, context)) {
-      compare(table, rows, new OutsideMirror(copy));
-    }
+  }
+
+  private TargetCopy openCopy(TableName table, Supplier<List<String>> keyNames) {
+    return spec()
+        .target()
+        .copies()
+        .orElseThrow()
+        .open(SinkGeneration.of(sink, context), source(), table, keyNames);
   }
 
   private void compare(TableName table, TableRows rows, Mirror mirror)

@@ -6,7 +6,6 @@ import io.byssus.definitions.Needs;
 import io.byssus.model.Permission;
 import io.byssus.proto.access.v1.Level;
 import io.byssus.runtime.config.Section;
-import io.byssus.sinks.OutsideCopy;
 import io.byssus.sinks.SinkSpec;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.TableName;
@@ -100,12 +99,9 @@ public record VerificationSpec(
     @Override
     public List<String> warnings(VerificationSpec spec, Map<DefinitionName, Object> inputs) {
       DefinitionName name = spec.subject();
-      if (inputs.get(name) instanceof SinkSpec other
-          && OutsideCopy.whyUnverifiable(other).isPresent()) {
+      if (inputs.get(name) instanceof SinkSpec other && other.whyUnverifiable().isPresent()) {
         return List.of(
-            name
-                + " cannot be verified, because "
-                + OutsideCopy.whyUnverifiable(other).orElseThrow());
+            name + " cannot be verified, because " + other.whyUnverifiable().orElseThrow());
       }
       return inputs.get(name) instanceof SinkSpec sink
           ? spec.tables().stream()

@@ -12,6 +12,7 @@ import io.byssus.proto.changes.v1.SubscribeRequest;
 import io.byssus.proto.changes.v1.SubscribeResponse;
 import io.byssus.proto.changes.v1.SubscriptionStart;
 import io.byssus.proto.changes.v1.TakeSnapshotRequest;
+import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.proto.internal.v1.ReadColumnsResponse;
 import io.byssus.runtime.GrpcListener;
 import io.byssus.runtime.Readiness;
@@ -82,7 +83,7 @@ class ChangeServiceTest {
             new KafkaClients(kafka.bootstrapServers()),
             () -> "test",
             source -> serving,
-            sink -> serving,
+            sink -> Generation.newBuilder().setNumber(serving).build(),
             table -> List.of(),
             subscriptions,
             columns -> ReadColumnsResponse.getDefaultInstance(),

@@ -1,6 +1,9 @@
 package io.byssus.changes.verify;
 
 import com.google.protobuf.ByteString;
+import io.byssus.changes.source.TableRows;
+import io.byssus.model.Limits;
+import io.byssus.replayer.streams.Keys;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableRecord;
 import io.byssus.tables.TableRecordReader;
@@ -10,6 +13,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
@@ -95,6 +99,16 @@ final class FollowedTable implements Mirror, AutoCloseable {
       }
     }
     return found;
+  }
+
+  @Override
+  public Optional<ByteString> expected(TableRows.Row row) {
+    int bytes = row.json().size();
+    return row.key().bytes() > Limits.MAX_KEY_BYTES
+        ? Optional.empty()
+        : Optional.of(
+            RowDigest.of(
+                bytes > Limits.MAX_VALUE_BYTES ? TableRecord.TooLarge.marker(bytes) : row.json()));
   }
 
   @Override

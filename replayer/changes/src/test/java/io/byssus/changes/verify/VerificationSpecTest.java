@@ -10,7 +10,7 @@ import io.byssus.definitions.yaml.AlertSettings;
 import io.byssus.definitions.yaml.CheckedDefinition;
 import io.byssus.definitions.yaml.Definitions;
 import io.byssus.runtime.config.ConfigException;
-import io.byssus.sinks.SinkSpec;
+import io.byssus.sinks.kind.SinkKind;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -54,10 +54,10 @@ final class VerificationSpecTest {
     CheckedDefinition plain = read("Sink", "spec: {from: shop}");
     CheckedDefinition watched =
         read("Sink", "spec: {from: shop}, alerts: {maxSilence: 2m, maxDeadLetters: 0}");
-    assertEquals(plain.spec(), Definitions.readStored(watched.yaml(), SinkSpec.KIND));
+    assertEquals(plain.spec(), Definitions.readStored(watched.yaml(), SinkKind.KIND));
     assertEquals(
         Map.of("maxSilence", 120L, "maxDeadLetters", 0L),
-        AlertSettings.of(watched.yaml(), SinkSpec.KIND));
+        AlertSettings.of(watched.yaml(), SinkKind.KIND));
     assertTrue(AlertSettings.isPresent(read("Sink", "spec: {from: shop}, alerts: {}").yaml()));
     assertFalse(AlertSettings.isPresent(plain.yaml()));
     assertRefused("Sink", "spec: {from: shop}, alerts: {maxStaleness: 1m}", "maxStaleness");

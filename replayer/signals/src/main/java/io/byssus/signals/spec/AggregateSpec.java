@@ -6,6 +6,7 @@ import io.byssus.expressions.ValueType;
 import io.byssus.model.Formats;
 import io.byssus.runtime.config.Section;
 import io.byssus.tables.TableInput;
+import io.byssus.tables.TableKind.Trait;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -153,10 +154,7 @@ public record AggregateSpec(
             && source.input().filter(input -> !input.isDerived()).isPresent();
     boolean view =
         source.mode() == TableSource.Mode.ROWS
-            && source
-                .input()
-                .filter(input -> input.from().kind().equals(TableInput.VIEW))
-                .isPresent();
+            && source.input().filter(input -> Trait.DOCUMENTS.holdsFor(input.from())).isPresent();
     return (captured || view || SpecTypes.isMutable(source)) && !keepsVersions(source);
   }
 

@@ -4,6 +4,7 @@ import io.byssus.definitions.DefinitionName;
 import io.byssus.expressions.CelExpression;
 import io.byssus.runtime.config.Section;
 import io.byssus.tables.TableInput;
+import io.byssus.tables.TableKind.Trait;
 import io.byssus.tables.TableName;
 import io.byssus.tables.dynamodb.DynamoDbOrigin;
 import io.byssus.tables.namespace.NamespaceOrigin;
@@ -145,7 +146,7 @@ public record TableSource(
   }
 
   private static boolean hasTimeInKey(TableInput input) {
-    return List.of(TableInput.SIGNAL, TableInput.SESSION).contains(input.from().kind());
+    return Trait.TIME_IN_KEY.holdsFor(input.from());
   }
 
   /** Whether every row has every column, as in a SQL database. */
@@ -157,7 +158,7 @@ public record TableSource(
 
   /** Whether the partition key of each row is its user. */
   public boolean isKeyedByUser() {
-    return hasTimeInKey(input) || input.from().kind().equals(TableInput.SEGMENT);
+    return Trait.KEYED_BY_USER.holdsFor(input.from());
   }
 
   /** The expression for a row's time if the definition sets none; empty for the usual default. */

@@ -3,7 +3,6 @@ package io.byssus.sinks.webhook;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.sinks.SinkSpec;
-import io.byssus.sinks.WebhookSpec;
 import io.byssus.sinks.delivery.Alignment.Comparison;
 import io.byssus.sinks.delivery.HandoverPlanner.Shape;
 import io.byssus.sinks.tracking.TableTails;

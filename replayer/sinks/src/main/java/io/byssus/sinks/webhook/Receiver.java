@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.byssus.expressions.JsonValues;
 import io.byssus.model.Limits;
 import io.byssus.runtime.net.HttpCalls;
-import io.byssus.sinks.WebhookSpec;
 import io.byssus.sinks.delivery.Outcome;
 import io.byssus.sinks.delivery.Outcome.Kind;
 import java.net.URI;

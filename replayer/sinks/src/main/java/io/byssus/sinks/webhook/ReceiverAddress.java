@@ -1,6 +1,5 @@
 package io.byssus.sinks.webhook;
 
-import io.byssus.sinks.WebhookSpec;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;

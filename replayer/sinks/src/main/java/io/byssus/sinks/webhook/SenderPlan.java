@@ -1,7 +1,6 @@
 package io.byssus.sinks.webhook;
 
 import io.byssus.sinks.SinkLetters;
-import io.byssus.sinks.WebhookSpec;
 import io.byssus.sinks.delivery.Cursor;
 import io.byssus.sinks.delivery.SenderSettings;
 import java.util.function.IntFunction;

@@ -163,7 +163,7 @@ final class TaskRunner implements AutoCloseable {
         new ConsumerRecord<byte[], byte[]>(
             output, task.partition(), change.offset(), change.key().toByteArray(), null);
     letter.headers().add(SinkLetters.TABLE_TOPIC, plan.input().getBytes(UTF_8));
-    letter.headers().add(SinkLetters.REPLAY_TOPIC, plan.replays().getBytes(UTF_8));
+    letter.headers().add(WebhookLetters.REPLAY_TOPIC, plan.replays().getBytes(UTF_8));
     return letters
         .append(letter, ((Outcome.Rejected) task.cause()).reason())
         .thenApply(written -> Outcome.DONE);

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /** Removes what a webhook's generation has left, and the series that no generation uses. */
-public final class WebhookRemoval {
+final class WebhookRemoval {
   private WebhookRemoval() {}
 
   /**
@@ -26,7 +26,7 @@ public final class WebhookRemoval {
    *
    * @throws IllegalStateException while a handover still needs the generation's output
    */
-  public static void remove(RunnableGeneration generation, ReplayerContext context) {
+  static void remove(RunnableGeneration generation, ReplayerContext context) {
     var names = new WebhookNames(context.clusterName(), generation.definition().name());
     int number = generation.number();
     Set<Integer> unused = new TreeSet<>();

@@ -17,7 +17,6 @@ import io.byssus.sinks.ResultSink;
 import io.byssus.sinks.ResultTopics;
 import io.byssus.sinks.SinkLetters;
 import io.byssus.sinks.SinkSpec;
-import io.byssus.sinks.WebhookSpec;
 import io.byssus.sinks.delivery.Cursor;
 import io.byssus.sinks.delivery.DeliveryQueue;
 import io.byssus.sinks.delivery.HandoverPlanner;
@@ -26,6 +25,7 @@ import io.byssus.sinks.tracking.TrackerPlan;
 import io.byssus.sinks.tracking.TrackerRun;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableInput;
+import io.byssus.tables.TableKind.Trait;
 import io.byssus.tables.TopicClock.Stage;
 import io.byssus.tables.types.ReleasedValues;
 import io.byssus.tables.types.TypeAgreement;
@@ -87,7 +87,7 @@ public final class WebhookRun implements GenerationRun {
     this.format =
         new WebhookFormat(
             spec.body(),
-            sink.from().kind().equals(TableInput.SEGMENT),
+            Trait.MEMBERS.holdsFor(sink.from()),
             () -> types.agreeOnInput(sink.inputTables().get(0)));
     this.roundsTotals =
         !generation.typed() && !spec.body().isEmpty() && ReleasedValues.hasTotals(sink.from());

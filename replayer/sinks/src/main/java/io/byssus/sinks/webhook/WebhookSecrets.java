@@ -2,7 +2,6 @@ package io.byssus.sinks.webhook;
 
 import com.google.common.base.Suppliers;
 import io.byssus.runtime.certs.TrustedCertificates;
-import io.byssus.sinks.WebhookSpec;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;

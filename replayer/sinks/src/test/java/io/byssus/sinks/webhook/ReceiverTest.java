@@ -11,7 +11,6 @@ import com.google.protobuf.ByteString;
 import com.standardwebhooks.Webhook;
 import com.standardwebhooks.exceptions.WebhookVerificationException;
 import com.sun.net.httpserver.HttpServer;
-import io.byssus.sinks.WebhookSpec;
 import io.byssus.sinks.delivery.Outcome;
 import io.byssus.sinks.delivery.Outcome.Kind;
 import java.io.IOException;

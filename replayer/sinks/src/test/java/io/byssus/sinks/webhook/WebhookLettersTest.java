@@ -3,33 +3,29 @@ package io.byssus.sinks.webhook;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.byssus.sinks.SinkLetters;
-import io.byssus.sinks.tracking.ExpiringCopy;
-import java.util.Optional;
+import io.byssus.sinks.SinkNames;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.Test;
 
 class WebhookLettersTest {
   private static final WebhookNames NAMES = new WebhookNames("c", "scores");
+  private static final SinkNames SINK = new SinkNames("c", "scores", 3);
 
   @Test
   void aResponseThatTheNamespaceRefusedIsReplayedByTheCaller() {
-    assertEquals(
-        Optional.of(WebhookNames.replays(NAMES.caller(3))),
-        replays("scores", NAMES.results().topic("c", 3)));
+    assertEquals(WebhookNames.replays(NAMES.caller(3)), WebhookLetters.replayTopic(SINK, letter()));
   }
 
   @Test
-  void theLettersOfOtherSinksAreNotReplayedByACaller() {
-    assertEquals(Optional.empty(), replays("copy", NAMES.results().topic("c", 3)));
-    String copy = ExpiringCopy.topics("c.sink.copy.3.expiry").topic(NAMES.results().table());
-    assertEquals(Optional.empty(), replays("copy", copy));
+  void aFailedRequestIsReplayedInTheTopicThatItsLetterNames() {
+    var letter = letter();
+    letter.headers().add(WebhookLetters.REPLAY_TOPIC, "replays".getBytes(UTF_8));
+    assertEquals("replays", WebhookLetters.replayTopic(SINK, letter));
   }
 
-  private static Optional<String> replays(String sink, String origin) {
-    String topic = SinkLetters.topic("c", sink, 3);
-    var letter = new ConsumerRecord<byte[], byte[]>(topic, 0, 0, new byte[0], null);
-    letter.headers().add("topic", origin.getBytes(UTF_8));
-    return SinkLetters.webhookReplays(topic, letter);
+  private static ConsumerRecord<byte[], byte[]> letter() {
+    var letter = new ConsumerRecord<byte[], byte[]>(SINK.deadLetters(), 0, 0, new byte[0], null);
+    letter.headers().add("topic", NAMES.results().topic("c", 3).getBytes(UTF_8));
+    return letter;
   }
 }

@@ -16,6 +16,7 @@ import io.byssus.definitions.yaml.Definitions;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.internal.v1.Ancestor;
 import io.byssus.sinks.SinkSpec;
+import io.byssus.sinks.kind.SinkKind;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
@@ -50,8 +51,8 @@ class WebhookSpecTest {
   @Test
   void aWebhookWritesOutsideAndHasATableOnlyIfItStores() {
     SinkSpec notifying = read("from: Segment/s", "url: 'http://h'");
-    assertTrue(SinkSpec.KIND.writesOutside(notifying));
-    assertEquals(4, SinkSpec.KIND.settingFormats(notifying).get("webhook"));
+    assertTrue(SinkKind.KIND.writesOutside(notifying));
+    assertEquals(4, SinkKind.KIND.settingFormats(notifying).get("webhook"));
     assertTrue(notifying.whyNoTable().isPresent());
     assertFalse(read("from: Segment/s", "url: 'http://h', store: true").whyNoTable().isPresent());
   }
@@ -104,6 +105,6 @@ class WebhookSpecTest {
         spec: {%s, webhook: {secretFile: k, %s}}
         """
             .formatted(input, webhook);
-    return Definitions.readStored(yaml, SinkSpec.KIND);
+    return Definitions.readStored(yaml, SinkKind.KIND);
   }
 }

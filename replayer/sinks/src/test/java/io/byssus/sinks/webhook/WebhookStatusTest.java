@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.byssus.replayer.connect.SecretFiles;
-import io.byssus.sinks.WebhookSpec;
 import io.byssus.sinks.delivery.DeliveryQueue;
 import io.byssus.sinks.delivery.ReceiverState;
 import io.byssus.sinks.delivery.ReceiverState.Condition;

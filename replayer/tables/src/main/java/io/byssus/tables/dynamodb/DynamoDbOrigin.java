@@ -10,6 +10,7 @@ import io.byssus.tables.origin.Origin;
 import io.byssus.tables.origin.SecretFile;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -115,6 +116,21 @@ public record DynamoDbOrigin(
   public String retention() {
     return "DynamoDB retains a stream for 24 hours, so resume before then; otherwise capture takes"
         + " a new snapshot, and the changes in between are skipped";
+  }
+
+  @Override
+  public boolean writesOutside() {
+    return false;
+  }
+
+  @Override
+  public boolean hasShadowTables() {
+    return false;
+  }
+
+  @Override
+  public Map<String, Integer> settingFormats() {
+    return streamsEndpoint.isPresent() ? Map.of("streamsEndpoint", 4) : Map.of();
   }
 
   @Override

@@ -128,6 +128,16 @@ public record DatabaseConnection(
   }
 
   @Override
+  public boolean writesOutside() {
+    return false;
+  }
+
+  @Override
+  public boolean hasShadowTables() {
+    return true;
+  }
+
+  @Override
   public Endpoint describe() {
     return Endpoints.of(engine.name().toLowerCase(Locale.ROOT), address.toString());
   }

@@ -16,6 +16,7 @@ import io.byssus.tables.origin.ColumnType.Kind;
 import io.byssus.tables.origin.Origin;
 import io.byssus.tables.origin.Table;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /** A namespace of this cluster, captured as the table {@code namespace.NAME}. */
@@ -70,6 +71,21 @@ public record NamespaceOrigin(String name) implements Origin {
   public String retention() {
     return "resume within the namespace's change retention; otherwise capture takes a new"
         + " snapshot, and the changes in between are skipped";
+  }
+
+  @Override
+  public boolean writesOutside() {
+    return false;
+  }
+
+  @Override
+  public boolean hasShadowTables() {
+    return false;
+  }
+
+  @Override
+  public Optional<String> whyNoHiddenColumns() {
+    return Optional.of("values of a namespace are captured whole, and a view can select fields");
   }
 
   @Override

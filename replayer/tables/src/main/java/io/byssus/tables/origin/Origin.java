@@ -5,6 +5,7 @@ import io.byssus.definitions.Needs;
 import io.byssus.proto.definitions.v1.Endpoint;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
@@ -45,6 +46,22 @@ public interface Origin {
   /** Whether the system has one log of transactions, so that capture can write cuts. */
   default boolean hasCommits() {
     return false;
+  }
+
+  /** See {@link io.byssus.definitions.DefinitionKind#settingFormats}. */
+  default Map<String, Integer> settingFormats() {
+    return Map.of();
+  }
+
+  /** Whether capture creates objects in the system, such as a replication slot. */
+  boolean writesOutside();
+
+  /** Whether tools for schema changes create shadow tables in the system, which capture skips. */
+  boolean hasShadowTables();
+
+  /** Why columns cannot be left out or masked, with the alternative; empty if they can. */
+  default Optional<String> whyNoHiddenColumns() {
+    return Optional.empty();
   }
 
   /** The tables of an origin that names them itself; empty if {@code tables} selects them. */

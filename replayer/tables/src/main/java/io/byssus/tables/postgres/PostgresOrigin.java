@@ -132,6 +132,21 @@ public record PostgresOrigin(
   }
 
   @Override
+  public boolean writesOutside() {
+    return true;
+  }
+
+  @Override
+  public boolean hasShadowTables() {
+    return true;
+  }
+
+  @Override
+  public Map<String, Integer> settingFormats() {
+    return publication.isPresent() ? Map.of("publication", 4) : Map.of();
+  }
+
+  @Override
   public Endpoint describe() {
     return Endpoints.of("postgresql", address + "/" + database);
   }

@@ -12,6 +12,7 @@ import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.SourceDatabases;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableInput;
+import io.byssus.tables.TableKind.Trait;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -113,8 +114,7 @@ public final class TypeAgreement {
 
   /** The type of an input's results, with the fields of their key. Throws as {@link #current}. */
   public TableType results(DefinitionName input) {
-    // A webhook's responses are any JSON.
-    if (input.kind().equals(TableInput.SINK)) {
+    if (Trait.UNTYPED.holdsFor(input)) {
       return TableType.UNKNOWN;
     }
     return await(

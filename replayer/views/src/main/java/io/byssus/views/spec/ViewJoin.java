@@ -3,7 +3,7 @@ package io.byssus.views.spec;
 import io.byssus.runtime.config.Section;
 import io.byssus.runtime.config.Setting;
 import io.byssus.tables.ChangeSourceSpec;
-import io.byssus.tables.TableInput;
+import io.byssus.tables.TableKind.Trait;
 import io.byssus.tables.namespace.NamespaceOrigin;
 import java.util.HashSet;
 import java.util.List;
@@ -226,8 +226,7 @@ public record ViewJoin(
 
   /** Signals and sessions have no row with an empty sort key, so such a join matches nothing. */
   private static void checkOne(Section join, ViewTable table, boolean byPartitionKey) {
-    if (byPartitionKey
-        && Set.of(TableInput.SIGNAL, TableInput.SESSION).contains(table.input().kind())) {
+    if (byPartitionKey && Trait.TIME_IN_KEY.holdsFor(table.input())) {
       join.problem(
           "one",
           table.table()

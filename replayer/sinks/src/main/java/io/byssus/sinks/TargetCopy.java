@@ -1,0 +1,63 @@
+package io.byssus.sinks;
+
+import com.google.protobuf.ByteString;
+import io.byssus.model.Limits;
+import io.byssus.tables.RowKey;
+import io.byssus.tables.TableName;
+import io.byssus.tables.TableRecord;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Reads the copy of a table that a sink's target keeps, to verify it. Not thread-safe. */
+public interface TargetCopy extends AutoCloseable {
+  /** Opens the copies in one target. */
+  @FunctionalInterface
+  interface Opener {
+    /**
+     * Opens the copy of a table.
+     *
+     * @param source the generation of the sink's input
+     * @param keyNames the current names of the table's primary key columns
+     */
+    TargetCopy open(
+        SinkGeneration sink, int source, TableName table, Supplier<List<String>> keyNames);
+  }
+
+  /** Whether sinks receive a row's JSON, as opposed to a marker that the row is too large. */
+  static boolean isDelivered(ByteString json) {
+    // A view stores this in place of a document that its sinks do not receive.
+    var marker =
+        ByteString.copyFromUtf8("{\"" + TableRecord.TooLarge.FIELD + "\":\"ROW_TOO_LARGE\"");
+    return json.size() <= Limits.MAX_VALUE_BYTES && !json.startsWith(marker);
+  }
+
+  /** What the copy should contain for a row; empty if the target cannot store the row. */
+  Optional<ByteString> expected(RowKey key, ByteString json);
+
+  /**
+   * Passes on the JSON of those rows that the copy has.
+   *
+   * @param exact whether the read must see every acknowledged write
+   */
+  void read(Collection<RowKey> keys, boolean exact, BiConsumer<RowKey, ByteString> rows);
+
+  /** The next keys of the copy's rows, in any order and possibly repeated; empty at the end. */
+  List<RowKey> nextKeys();
+
+  /**
+   * Prepares to remove rows that a snapshot of their keys would leave in the copy.
+   *
+   * @return removes some of these rows, unless the sink has written them since this call
+   */
+  default Consumer<Set<RowKey>> remover(Collection<RowKey> keys) {
+    return rows -> {};
+  }
+
+  @Override
+  void close();
+}

@@ -1,0 +1,82 @@
+package io.byssus.sinks;
+
+import io.byssus.definitions.ConnectionSettings;
+import io.byssus.definitions.Needs;
+import io.byssus.definitions.family.GenerationRun;
+import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.proto.definitions.v1.Endpoint;
+import io.byssus.runtime.config.Section;
+import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.Topics;
+import io.byssus.tables.TableGeneration;
+import io.byssus.tables.TopicClock.Stage;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The settings and the behaviour of a sink's target. No method has a default, so that each target
+ * states its own permissions and effects. Most targets implement {@link RowTargetSpec}.
+ *
+ * <p>An implementation is a record: two equal specs build the same generation.
+ */
+public interface TargetSpec {
+  /** Reports the problems that depend on the sink's name or on its other settings. */
+  void check(String name, SinkSpec sink, Section spec);
+
+  /** Adds a permission for every address, secret and namespace that the target uses. */
+  void addNeeds(String name, SinkSpec sink, Needs needs);
+
+  /** The outside systems that it writes to. */
+  List<Endpoint> endpoints();
+
+  /**
+   * Whether it is outside the cluster. If it is not, it accepts only captured tables, because
+   * results are already stored in the cluster.
+   */
+  boolean isOutside();
+
+  /**
+   * The settings that change without a rebuild. The address is not among them, because a target at
+   * another address lacks the rows.
+   */
+  Optional<ConnectionSettings> connection();
+
+  /** See {@link DefinitionKind#settingFormats}. A new target lists its own block here. */
+  Map<String, Integer> settingFormats();
+
+  /** See {@link DefinitionKind#conflicts}. The running generation may have any target. */
+  List<String> conflicts(TargetSpec running);
+
+  /** Whether the sink produces the table {@code Sink/NAME}. */
+  boolean hasTable();
+
+  /** See {@link TableFamily#stages}. Called only if the sink {@linkplain #hasTable has a table}. */
+  List<Stage> stages(TableGeneration sink, Topics topics, ReplayerContext context);
+
+  /** Opens the target's copies of tables for a verification; empty if it keeps no copies. */
+  Optional<TargetCopy.Opener> copies();
+
+  /** See {@link Family#start}. */
+  GenerationRun start(RunnableGeneration generation, ReplayerContext context);
+
+  /** See {@link Family#remove}. */
+  void remove(RunnableGeneration generation, ReplayerContext context);
+
+  /**
+   * The topic with a generation's dead letters. Runs in dispatchers, and may block.
+   *
+   * @throws io.byssus.model.ByssusException LOG_UNAVAILABLE
+   */
+  String deadLetterTopic(SinkNames names, KafkaClients kafka);
+
+  /**
+   * Replays a generation's dead letters by one of the routes of {@link SinkLetters}. Runs in
+   * dispatchers, and blocks.
+   *
+   * @return the number of letters
+   */
+  long replayDeadLetters(SinkSpec sink, SinkNames names, KafkaClients kafka)
+      throws InterruptedException;
+}

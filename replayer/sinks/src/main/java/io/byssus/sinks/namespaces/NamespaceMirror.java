@@ -1,0 +1,101 @@
+package io.byssus.sinks.namespaces;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.byssus.client.Consistency;
+import io.byssus.client.Key;
+import io.byssus.client.Namespace;
+import io.byssus.client.NamespaceNotFoundException;
+import io.byssus.client.ReadOptions;
+import io.byssus.client.ScanAll;
+import io.byssus.client.ScanAllCursor;
+import io.byssus.client.StoredRecord;
+import io.byssus.model.Limits;
+import io.byssus.sinks.TargetCopy;
+import io.byssus.tables.RowKey;
+import io.byssus.tables.TableRecord;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+
+/** A table's rows in a namespace. A namespace that does not exist yet is empty. */
+final class NamespaceMirror implements TargetCopy {
+  private static final int FIRST_KEYS = 16;
+  private static final int MOST_KEYS = 512;
+  private static final long USUAL_BYTES = 2L << 20;
+
+  private final Namespace namespace;
+
+  /** How many records are asked for at a time: fewer of large ones. */
+  private int keysAtATime = FIRST_KEYS;
+
+  private ScanAllCursor scan;
+
+  NamespaceMirror(Namespace namespace) {
+    this.namespace = namespace;
+  }
+
+  @Override
+  public Optional<ByteString> expected(RowKey key, ByteString json) {
+    if (key.bytes() > Limits.MAX_KEY_BYTES) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        json.size() > Limits.MAX_VALUE_BYTES ? TableRecord.TooLarge.marker(json.size()) : json);
+  }
+
+  @Override
+  public void read(Collection<RowKey> keys, boolean exact, BiConsumer<RowKey, ByteString> rows) {
+    ReadOptions options =
+        ReadOptions.defaults()
+            .withConsistency(exact ? Consistency.LINEARIZABLE : Consistency.EVENTUAL);
+    List<Key> left = keys.stream().map(k -> Key.of(k.partitionKey(), k.sortKey())).toList();
+    try {
+      while (!left.isEmpty()) {
+        List<Key> some = left.subList(0, Math.min(keysAtATime, left.size()));
+        long bytes = 0;
+        for (StoredRecord record : namespace.multiGet(some, options).records().values()) {
+          bytes += record.valueBytes();
+          rows.accept(key(record), UnsafeByteOperations.unsafeWrap(record.value()));
+        }
+        left = left.subList(some.size(), left.size());
+        keysAtATime =
+            bytes > USUAL_BYTES
+                ? Math.max(1, keysAtATime / 2)
+                : Math.min(MOST_KEYS, keysAtATime * 2);
+      }
+    } catch (NamespaceNotFoundException e) {
+      // The sink creates the namespace with its first write.
+    }
+  }
+
+  @Override
+  public List<RowKey> nextKeys() {
+    if (scan == null) {
+      ReadOptions options = ReadOptions.defaults().withConsistency(Consistency.EVENTUAL);
+      scan = namespace.scanAll(ScanAll.defaults().withParallelism(1), options);
+    }
+    List<RowKey> keys = new ArrayList<>();
+    try {
+      while (keys.size() < MOST_KEYS && scan.hasNext()) {
+        keys.add(key(scan.next()));
+      }
+    } catch (NamespaceNotFoundException e) {
+      return List.of();
+    }
+    return keys;
+  }
+
+  @Override
+  public void close() {
+    if (scan != null) {
+      scan.close();
+    }
+  }
+
+  private static RowKey key(StoredRecord record) {
+    return new RowKey(record.key().partitionKeyUtf8(), record.key().sortKeyUtf8());
+  }
+}

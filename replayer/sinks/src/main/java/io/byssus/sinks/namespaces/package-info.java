@@ -1,0 +1,2 @@
+/** The sink target for namespaces of this cluster. */
+package io.byssus.sinks.namespaces;

@@ -1,0 +1,104 @@
+package io.byssus.sinks.opensearch;
+
+import io.byssus.sinks.LateWriteGuard;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * How long the indexes of a sink remember deleted documents, each of which takes heap for that
+ * long. Earlier releases have no {@link LateWriteGuard}, and require a week by default, so the
+ * short default applies only from cluster format {@value #FORMAT}. Thread-safe.
+ */
+final class DeleteRetention {
+  static final int FORMAT = 5;
+
+  private static final String SETTING = "index.gc_deletes";
+  private static final String RELEASED_DEFAULT = text(Duration.ofDays(7));
+  private static final Pattern TIME = Pattern.compile("([0-9]{1,15})(ms|s|m|h|d)");
+  private static final Map<String, Duration> UNITS =
+      Map.of(
+          "ms", Duration.ofMillis(1),
+          "s", Duration.ofSeconds(1),
+          "m", Duration.ofMinutes(1),
+          "h", Duration.ofHours(1),
+          "d", Duration.ofDays(1));
+
+  private final Optional<Duration> configured;
+  private final BooleanSupplier upgraded;
+  private final Set<String> examined = ConcurrentHashMap.newKeySet();
+
+  /**
+   * @param configured the sink's {@code rememberDeletes}
+   * @param upgraded whether the cluster has reached {@link #FORMAT}; blocks
+   */
+  DeleteRetention(Optional<Duration> configured, BooleanSupplier upgraded) {
+    this.configured = configured;
+    this.upgraded = upgraded;
+  }
+
+  private Duration required() {
+    return configured.orElse(LateWriteGuard.MIN_RETENTION);
+  }
+
+  /** The settings of a new index. */
+  Map<String, String> settings() {
+    return Map.of(
+        SETTING,
+        configured.isPresent() || upgraded.getAsBoolean() ? text(required()) : RELEASED_DEFAULT);
+  }
+
+  /** Throws if an index does not exist, or forgets deletions too early. */
+  void check(OpenSearchServer server, String index) {
+    String value = read(server, index);
+    Matcher time = TIME.matcher(value);
+    if (!time.matches()
+        || UNITS
+                .get(time.group(2))
+                .multipliedBy(Long.parseLong(time.group(1)))
+                .compareTo(required())
+            < 0) {
+      throw new IllegalStateException(
+          ("index %s remembers deletions for only %s, so a repeated write could restore deleted"
+                  + " documents: set its %s to %s%s")
+              .formatted(
+                  index,
+                  value,
+                  SETTING,
+                  text(required()),
+                  configured.isPresent() ? ", or lower rememberDeletes in the sink" : ""));
+    }
+  }
+
+  /** Replaces the default of earlier releases. A value that an operator has set stays. */
+  void shorten(OpenSearchServer server, String index) {
+    if (configured.isPresent() || examined.contains(index) || !upgraded.getAsBoolean()) {
+      return;
+    }
+    if (read(server, index).equals(RELEASED_DEFAULT)) {
+      server.ask("PUT", "/" + index + "/_settings", Map.of(SETTING, text(required())));
+    }
+    examined.add(index);
+  }
+
+  private static String read(OpenSearchServer server, String index) {
+    OpenSearchServer.Answer found =
+        server.ask("GET", "/" + index + "/_settings/" + SETTING + "?flat_settings", Map.of(), 404);
+    if (!found.found()) {
+      throw SearchIndex.deleted(index);
+    }
+    Object settings =
+        found.body().get(index) instanceof Map<?, ?> own ? own.get("settings") : Map.of();
+    Object value = ((Map<?, ?>) settings).get(SETTING);
+    return value == null ? "60s" : value.toString();
+  }
+
+  private static String text(Duration duration) {
+    return duration.toSeconds() + "s";
+  }
+}

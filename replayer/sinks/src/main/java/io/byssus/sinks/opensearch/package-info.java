@@ -1,0 +1,2 @@
+/** The sink target for OpenSearch. */
+package io.byssus.sinks.opensearch;

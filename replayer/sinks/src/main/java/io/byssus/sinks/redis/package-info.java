@@ -1,0 +1,2 @@
+/** The sink target for Redis, which stores rows or invalidates cached ones. */
+package io.byssus.sinks.redis;

@@ -1,0 +1,220 @@
+package io.byssus.sinks.webhook;
+
+import com.google.common.net.InetAddresses;
+import io.byssus.definitions.ConnectionSettings;
+import io.byssus.definitions.Endpoints;
+import io.byssus.definitions.Needs;
+import io.byssus.definitions.family.GenerationRun;
+import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.expressions.CelExpression;
+import io.byssus.proto.definitions.v1.Endpoint;
+import io.byssus.runtime.config.Section;
+import io.byssus.runtime.config.SettingTree;
+import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.Topics;
+import io.byssus.sinks.SinkLetters;
+import io.byssus.sinks.SinkNames;
+import io.byssus.sinks.SinkSpec;
+import io.byssus.sinks.TargetCopy;
+import io.byssus.sinks.TargetSpec;
+import io.byssus.tables.TableGeneration;
+import io.byssus.tables.TableInput;
+import io.byssus.tables.TablePattern;
+import io.byssus.tables.TopicClock.Stage;
+import io.byssus.tables.origin.SecretFile;
+import java.net.InetAddress;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * An HTTP endpoint that receives a request for each change of a table.
+ *
+ * @param secretFile the secret with the signing keys
+ * @param certificateFile the secret with the trusted certificates; empty for the JVM's trust store
+ * @param body a tree of CEL expressions over {@link #ROW}; empty for the row itself
+ * @param concurrency the maximum number of requests in flight on each replayer
+ * @param replay whether first loads and snapshots are sent too
+ * @param store whether the responses become a table
+ */
+public record WebhookSpec(
+    String url,
+    String secretFile,
+    Optional<String> certificateFile,
+    Map<String, Object> body,
+    int concurrency,
+    boolean replay,
+    boolean store)
+    implements TargetSpec {
+  /** The variable of the expressions in {@link #body}. */
+  public static final String ROW = "row";
+
+  /** The key of its block in a definition. */
+  public static final String KEY = "webhook";
+
+  private static final int DEFAULT_CONCURRENCY = 16;
+  private static final int MAX_CONCURRENCY = 256;
+  private static final int MAX_PORT = 65_535;
+
+  /** Reads its block. */
+  public static WebhookSpec read(Section r) {
+    r.about("sends a signed HTTP request for each change of one table");
+    var webhook =
+        new WebhookSpec(
+            r.string("url")
+                .about("the URL that receives the POST requests")
+                .check(
+                    WebhookSpec::isUrl,
+                    "an http or https URL without credentials, such as"
+                        + " https://hooks.example.org/orders")
+                .check(url -> !hasLinkLocalHost(url), "a URL whose address is not link-local")
+                .required(),
+            SecretFile.setting(r, "secretFile")
+                .about(
+                    "a file in the secrets directory with the signing secret (whsec_ and Base64);"
+                        + " a second line holds another secret during a rotation")
+                .required(),
+            SecretFile.setting(r, "certificateFile")
+                .about(
+                    "a file in the secrets directory with the CA certificate, if the JVM does not"
+                        + " already trust it")
+                .optional(),
+            SettingTree.read(r, "body", text -> CelExpression.problem(text, List.of(ROW)))
+                .about(
+                    "the fields of the request's 'data', each as a CEL expression with the variable"
+                        + " 'row'; by default the row. A change that leaves them equal is not sent")
+                .orElse(Map.of()),
+            r.integer("concurrency", 1, MAX_CONCURRENCY)
+                .about("the maximum number of requests in flight on each replayer")
+                .orElse(DEFAULT_CONCURRENCY),
+            r.flag("replay")
+                .about(
+                    "also sends the rows of first loads, rebuilds and snapshots, unless the"
+                        + " receiver already has them")
+                .orElse(false),
+            r.flag("store")
+                .about(
+                    "sends every row, and stores the responses as the table Sink/NAME and in the"
+                        + " namespace NAME")
+                .orElse(false));
+    if (webhook.replay() && webhook.store()) {
+      r.problem("replay", "is not allowed with 'store', which already sends every row");
+    }
+    return webhook;
+  }
+
+  @Override
+  public void check(String name, SinkSpec sink, Section spec) {
+    if (sink.derived().isEmpty()
+        && (sink.tables().size() != 1 || TablePattern.isPattern(sink.tables().get(0)))) {
+      spec.problem(
+          "tables",
+          "must name exactly one table, without *, for a webhook; apply one sink for each table");
+    }
+  }
+
+  @Override
+  public void addNeeds(String name, SinkSpec sink, Needs needs) {
+    needs.connection(address(), Optional.of(secretFile), certificateFile);
+    if (store) {
+      needs.serves(name);
+    }
+  }
+
+  @Override
+  public List<Endpoint> endpoints() {
+    return List.of(Endpoints.of(KEY, address()));
+  }
+
+  @Override
+  public boolean isOutside() {
+    return true;
+  }
+
+  @Override
+  public Optional<ConnectionSettings> connection() {
+    return Optional.of(
+        new ConnectionSettings(
+            KEY, List.of("secretFile", "certificateFile"), List.of(), List.of("url")));
+  }
+
+  @Override
+  public Map<String, Integer> settingFormats() {
+    return Map.of(KEY, TableInput.FORMAT);
+  }
+
+  @Override
+  public List<String> conflicts(TargetSpec running) {
+    return List.of();
+  }
+
+  @Override
+  public Optional<TargetCopy.Opener> copies() {
+    return Optional.empty();
+  }
+
+  @Override
+  public boolean hasTable() {
+    return store;
+  }
+
+  @Override
+  public List<Stage> stages(TableGeneration sink, Topics topics, ReplayerContext context) {
+    return WebhookRun.stages(sink, topics, context);
+  }
+
+  @Override
+  public GenerationRun start(RunnableGeneration generation, ReplayerContext context) {
+    return WebhookRun.start(generation, context);
+  }
+
+  @Override
+  public void remove(RunnableGeneration generation, ReplayerContext context) {
+    WebhookRemoval.remove(generation, context);
+  }
+
+  @Override
+  public String deadLetterTopic(SinkNames names, KafkaClients kafka) {
+    return WebhookLetters.topic(kafka, names);
+  }
+
+  @Override
+  public long replayDeadLetters(SinkSpec sink, SinkNames names, KafkaClients kafka) {
+    return new SinkLetters(kafka)
+        .replayByNotifications(
+            deadLetterTopic(names, kafka), letter -> WebhookLetters.replayTopic(names, letter));
+  }
+
+  /** The {@code HOST:PORT} by which messages name the receiver; the URL's path may be a secret. */
+  public String address() {
+    URI uri = URI.create(url);
+    return Needs.addressOf(uri.getScheme() + "://" + uri.getRawAuthority());
+  }
+
+  private static boolean isUrl(String text) {
+    try {
+      URI uri = new URI(text);
+      return (text.startsWith("http://") || text.startsWith("https://"))
+          && uri.getHost() != null
+          && uri.getRawUserInfo() == null
+          && uri.getRawFragment() == null
+          && uri.getPort() <= MAX_PORT;
+    } catch (URISyntaxException e) {
+      return false;
+    }
+  }
+
+  /** Resolves no name; replayers check the resolved addresses before each request. */
+  private static boolean hasLinkLocalHost(String url) {
+    String host = isUrl(url) ? URI.create(url).getHost().replaceFirst("%.*]", "]") : "";
+    return InetAddresses.isUriInetAddress(host) && isLinkLocal(InetAddresses.forUriString(host));
+  }
+
+  /** Whether an address is link-local, or the IPv6 equivalent of EC2's metadata address. */
+  public static boolean isLinkLocal(InetAddress address) {
+    return address.isLinkLocalAddress() || address.equals(InetAddresses.forString("fd00:ec2::254"));
+  }
+}
