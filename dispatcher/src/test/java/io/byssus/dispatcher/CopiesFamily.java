@@ -1,5 +1,6 @@
 package io.byssus.dispatcher;
 
+import java.util.OptionalInt;
 import io.byssus.definitions.ConnectionSettings;
 import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.DefinitionName;
@@ -43,6 +44,11 @@ public final class CopiesFamily implements Family {
     @Override
     public boolean capturesTables() {
       return true;
+    }
+
+    @Override
+    public OptionalInt partitions(Source source) {
+      return OptionalInt.of(source.partitions());
     }
 
     /** The test's cluster has format 1. */

@@ -54,6 +54,9 @@ public final class Formats {
   /** The first format in which new generations compute with the types of their inputs. */
   public static final int TYPES = 5;
 
+  /** The first format in which every dispatcher keeps the default partitions of a definition. */
+  public static final int DEFAULT_PARTITIONS = 5;
+
   /** The highest format that this release reads, and writes once the cluster has reached it. */
   public static final int HIGHEST = 5;
 

@@ -47,7 +47,7 @@ final class DefinitionApplier {
     this.stored = stored;
     this.access = access;
     try {
-      definitions = Definitions.read(yaml);
+      definitions = new ArrayList<>(Definitions.read(yaml));
     } catch (ConfigException e) {
       throw DefinitionProblems.refusal(e.problems());
     }
@@ -105,8 +105,11 @@ final class DefinitionApplier {
   }
 
   /** What became of each document, in the order of the text. */
-  List<AppliedDefinition> apply(boolean validateOnly, int clusterFormat) {
+  List<AppliedDefinition> apply(boolean validateOnly, int clusterFormat, DefaultPartitions partitions) {
     var graph = new DefinitionGraph(stored.all(""));
+    if (clusterFormat >= Formats.DEFAULT_PARTITIONS) {
+      definitions.replaceAll(each -> partitions.resolve(each, graph.generations(each.name())));
+    }
     definitions.forEach(each -> graph.put(each.name(), each.spec(), each.inputs()));
     requireInputs(graph);
     for (CheckedDefinition each : definitions) {

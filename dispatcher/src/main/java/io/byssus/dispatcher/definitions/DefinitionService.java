@@ -1,5 +1,6 @@
 package io.byssus.dispatcher.definitions;
 
+import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.clustermap.health.ReleasedParts;
 import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.DefinitionName;
@@ -48,13 +49,15 @@ public final class DefinitionService implements BindableService {
   private static final String REBUILT = "# Rebuild ";
 
   private final StoredDefinitions stored;
+  private final KafkaClients kafka;
   private final Supplier<String> clusterName;
   private final IntSupplier clusterFormat;
   private final DefinitionEndpoints endpoints = new DefinitionEndpoints();
 
   /** A service that stores nothing itself. */
   public DefinitionService(
-      LeaderCalls leader, Supplier<String> clusterName, IntSupplier clusterFormat) {
+      LeaderCalls leader, KafkaClients kafka, Supplier<String> clusterName, IntSupplier clusterFormat) {
+ this.kafka = kafka;
     this.clusterFormat = clusterFormat;
     this.clusterName = clusterName;
     stored = new StoredDefinitions(leader);
@@ -88,8 +91,9 @@ public final class DefinitionService implements BindableService {
     DefinitionApplier text = new DefinitionApplier(stored, access(), request.getYaml());
     text.refuseUnsafeSettings(clusterName.get());
     text.refuseNewerSettings(clusterFormat.getAsInt());
+    var partitions = new DefaultPartitions(() -> DefaultPartitions.hasOneBroker(kafka, clusterName.get()));
     return ApplyDefinitionsResponse.newBuilder()
-        .addAllApplied(text.apply(request.getValidateOnly(), clusterFormat.getAsInt()))
+        .addAllApplied(text.apply(request.getValidateOnly(), clusterFormat.getAsInt(), partitions))
         .build();
   }
 

@@ -1,5 +1,6 @@
 package io.byssus.definitions;
 
+import java.util.OptionalInt;
 import io.byssus.model.Alert;
 import io.byssus.model.Permission;
 import io.byssus.proto.definitions.v1.Endpoint;
@@ -55,6 +56,11 @@ public interface DefinitionKind<T> {
    */
   default Map<String, Integer> settingFormats(T spec) {
     return Map.of();
+  }
+
+  /** The value of the setting {@link Partitions}; empty if the kind does not have it. */
+  default OptionalInt partitions(T spec) {
+    return OptionalInt.empty();
   }
 
   /** The settings of a spec that change without a rebuild; empty if it has none. */

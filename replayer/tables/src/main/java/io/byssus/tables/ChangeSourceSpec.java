@@ -1,5 +1,7 @@
 package io.byssus.tables;
 
+import java.util.OptionalInt;
+import io.byssus.definitions.Partitions;
 import io.byssus.definitions.ConnectionSettings;
 import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.Endpoints;
@@ -43,8 +45,6 @@ public record ChangeSourceSpec(
   /** Its kind. */
   public static final DefinitionKind<ChangeSourceSpec> KIND = new Kind();
 
-  private static final int USUAL_PARTITIONS = 4;
-  private static final int MOST_PARTITIONS = 256;
   private static final int MAX_SNAPSHOT_RATE = 10_000_000;
 
   public ChangeSourceSpec {
@@ -105,11 +105,9 @@ public record ChangeSourceSpec(
                   "the text columns whose values are captured as ***, each as"
                       + " DATABASE.TABLE.COLUMN")
               .orElse(List.of()),
-          spec.integer("partitions", 1, MOST_PARTITIONS)
-              .about(
+          Partitions.read(spec, 
                   "the number of partitions of each table's Kafka topic; if you change it, all"
-                      + " tables are captured again")
-              .orElse(USUAL_PARTITIONS),
+                      + " tables are captured again"),
           spec.integer("snapshotRowsPerSecond", 0, MAX_SNAPSHOT_RATE)
               .about("the most rows that snapshots read per second, or 0 for no limit")
               .orElse(0));
@@ -166,6 +164,11 @@ public record ChangeSourceSpec(
     @Override
     public Needs needs(String name, ChangeSourceSpec spec) {
       return spec.origin().needs();
+    }
+
+    @Override
+    public OptionalInt partitions(ChangeSourceSpec spec) {
+      return OptionalInt.of(spec.partitions());
     }
 
     @Override

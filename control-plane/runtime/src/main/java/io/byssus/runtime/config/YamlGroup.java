@@ -1,5 +1,6 @@
 package io.byssus.runtime.config;
 
+import org.snakeyaml.engine.v2.exceptions.Mark;
 import com.google.gson.JsonPrimitive;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -68,16 +69,38 @@ public final class YamlGroup {
     Map<String, String> taken = other.settings(names);
     settings.keySet().removeIf(name -> names.contains(name) && !taken.containsKey(name));
     settings.putAll(taken);
-    String replacement =
-        settings.entrySet().stream()
-            .map(setting -> key(setting.getKey()) + ": " + setting.getValue())
-            .collect(Collectors.joining(", ", "{", "}"));
-    String whole = flow(root, replacement);
-    String spliced =
+    return checked(
         yaml.substring(0, end(group.getKeyNode()))
             + ": "
-            + replacement
-            + yaml.substring(end(group.getValueNode()));
+            + flow(settings)
+            + yaml.substring(end(group.getValueNode())),
+        settings);
+  }
+
+  /**
+   * Returns the document with a setting that this group lacks. The other settings of the group keep
+   * their lines and comments, unless the document's form prevents that.
+   */
+  public String plus(String name, int value) {
+    var mapping = (MappingNode) group.getValueNode();
+    String entry = key(name) + ": " + value;
+    Map<String, String> settings = new LinkedHashMap<>();
+    var spliced = new StringBuilder(yaml);
+    if (mapping.getFlowStyle() == FlowStyle.FLOW) {
+      settings.put(name, Integer.toString(value));
+      spliced.insert(index(mapping.getStartMark()) + 1, entry + ", ");
+    } else {
+      int indent = mapping.getValue().get(0).getKeyNode().getStartMark().orElseThrow().getColumn();
+      spliced.insert(yaml.lastIndexOf('\n', index(mapping.getEndMark()) - 1) + 1, " ".repeat(indent) + entry + "\n");
+    }
+    settings.putAll(settings());
+    settings.putIfAbsent(name, Integer.toString(value));
+    return checked(spliced.toString(), settings);
+  }
+
+  /** The edited text if it has these settings in this group and no other change; else one line. */
+  private String checked(String spliced, Map<String, String> settings) {
+    String whole = flow(root, flow(settings));
     boolean intact =
         YamlNodes.parse(spliced).root().filter(node -> flow(node, "").equals(whole)).isPresent();
     return intact ? spliced : whole + "\n";
@@ -88,7 +111,17 @@ public final class YamlGroup {
     if (node instanceof MappingNode block && block.getFlowStyle() != FlowStyle.FLOW) {
       return end(block.getValue().get(block.getValue().size() - 1).getValueNode());
     }
-    return yaml.offsetByCodePoints(0, node.getEndMark().orElseThrow().getIndex());
+    return index(node.getEndMark());
+  }
+
+  private int index(Optional<Mark> mark) {
+    return yaml.offsetByCodePoints(0, mark.orElseThrow().getIndex());
+  }
+
+  private static String flow(Map<String, String> settings) {
+    return settings.entrySet().stream()
+        .map(setting -> key(setting.getKey()) + ": " + setting.getValue())
+        .collect(Collectors.joining(", ", "{", "}"));
   }
 
   /** Writes a node on one line, with a replacement for this group unless that is empty. */

@@ -24,6 +24,7 @@ public final class CapturingCluster<D extends GrowingTable> implements AutoClose
       kind: ChangeSource
       metadata: {name: bench}
       spec:
+        partitions: 4
         mariadb: {address: "127.0.0.1:%d", user: %s, passwordFile: bench}
         tables: [bench.*]
       """;
@@ -33,6 +34,7 @@ public final class CapturingCluster<D extends GrowingTable> implements AutoClose
       kind: ChangeSource
       metadata: {name: bench}
       spec:
+        partitions: 4
         postgresql: {address: "127.0.0.1:%d", database: %2$s, user: %2$s, passwordFile: bench}
         tables: [public.*]
       """;

@@ -31,13 +31,13 @@ public final class DefinitionChain {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String DEFINITIONS =
       """
-      {apiVersion: byssus/v1, kind: Signal, metadata: {name: searched}, spec: {topic: searches,
+      {apiVersion: byssus/v1, kind: Signal, metadata: {name: searched}, spec: {partitions: 4, topic: searches,
         id: event.id, value: "{'nights': event.nights}"}}
       ---
-      {apiVersion: byssus/v1, kind: Segment, metadata: {name: planners}, spec: {signal: searched,
+      {apiVersion: byssus/v1, kind: Segment, metadata: {name: planners}, spec: {partitions: 4, signal: searched,
         enter: event.nights > 0, lasts: 14d}}
       ---
-      {apiVersion: byssus/v1, kind: View, metadata: {name: planned}, spec: {from: Signal/searched,
+      {apiVersion: byssus/v1, kind: View, metadata: {name: planned}, spec: {partitions: 4, from: Signal/searched,
         joins: [{name: planner, one: Segment/planners, by: _partition_key}]}}
       """;
 

@@ -18,7 +18,7 @@ public final class IndexedCustomers {
   private static final int PER_COUNTRY = 200;
   private static final String VIEW =
       """
-      {apiVersion: byssus/v1, kind: View, metadata: {name: indexed}, spec: {from: bench,
+      {apiVersion: byssus/v1, kind: View, metadata: {name: indexed}, spec: {partitions: 4, from: bench,
         table: bench.indexed, indexes: [{name: spenders, by: country, orderBy: {spent: number}}]}}
       """;
 

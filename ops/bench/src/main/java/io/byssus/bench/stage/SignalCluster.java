@@ -23,11 +23,11 @@ public final class SignalCluster implements AutoCloseable {
       apiVersion: byssus/v1
       kind: Signal
       metadata: {name: pages}
-      spec: {topic: requests, id: event.id, where: event.status == 200, value: event.url}
+      spec: {partitions: 4, topic: requests, id: event.id, where: event.status == 200, value: event.url}
       """;
   private static final String WEBHOOK =
       """
-      {apiVersion: byssus/v1, kind: Signal, metadata: {name: notified}, spec: {topic: notices,
+      {apiVersion: byssus/v1, kind: Signal, metadata: {name: notified}, spec: {partitions: 4, topic: notices,
         id: event.id, value: event.id}}
       ---
       {apiVersion: byssus/v1, kind: Sink, metadata: {name: hook}, spec: {from: Signal/notified,

@@ -25,7 +25,7 @@ public final class StatefulDefinition {
   private static final String TOTALS =
       """
       {apiVersion: byssus/v1, kind: Aggregate, metadata: {name: %1$s-totals},
-        spec: {from: Signal/%1$s, by: row.listing, values: [{name: mean, compute: avg, of: row.bytes},
+        spec: {partitions: 4, from: Signal/%1$s, by: row.listing, values: [{name: mean, compute: avg, of: row.bytes},
           {name: newest, compute: max, of: row.id}, {name: pages, compute: top, of: row.url, most: 3}]}}
       """;
 
@@ -91,7 +91,7 @@ public final class StatefulDefinition {
         computation.kind,
         name,
         1,
-        "{apiVersion: byssus/v1, kind: %s, metadata: {name: %s}, spec: {topic: %s, id: event.id, %s}}"
+        "{apiVersion: byssus/v1, kind: %s, metadata: {name: %s}, spec: {partitions: 4, topic: %s, id: event.id, %s}}"
             .formatted(
                 computation.kind, name, name, computation.settings.replace("LISTINGS", joined)));
     if (computation == Computation.GROUPS) {

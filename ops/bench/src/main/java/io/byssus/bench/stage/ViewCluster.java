@@ -46,6 +46,7 @@ public final class ViewCluster implements AutoCloseable {
       kind: View
       metadata: {name: %1$s}
       spec:
+        partitions: 4
         from: bench
         atomicity: %2$s
         table: bench.%1$s_orders

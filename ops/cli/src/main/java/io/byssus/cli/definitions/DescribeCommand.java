@@ -1,5 +1,11 @@
 package io.byssus.cli.definitions;
 
+import io.byssus.runtime.config.ConfigException;
+import io.byssus.definitions.yaml.DefinitionKinds;
+import io.byssus.definitions.yaml.Definitions;
+import io.byssus.definitions.DefinitionKind;
+import java.util.stream.Stream;
+import java.util.OptionalInt;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
@@ -77,6 +83,7 @@ public final class DescribeCommand extends ClientCommand {
     streams.out().println(found.kind() + " " + found.name());
     section("", links.lines());
     section("", generations(found));
+    section("", found.current().stream().flatMap(one -> partitions(found.kind(), one)).toList());
     section("", FrozenText.isFrozen(found) ? List.of(FrozenText.NOTICE) : List.of());
     section("", FrozenText.pauseNotice(found).stream().toList());
     section("", parts(found));
@@ -111,6 +118,21 @@ public final class DescribeCommand extends ClientCommand {
               .collect(Collectors.joining("; ")));
     }
     return table.lines();
+  }
+
+  private static Stream<String> partitions(String kind, GenerationDescription generation) {
+    return Stream.ofNullable(DefinitionKinds.byName().get(kind))
+        .flatMapToInt(known -> partitions(known, generation.yaml()).stream())
+        .mapToObj(partitions -> "partitions: " + partitions);
+  }
+
+  private static <T> OptionalInt partitions(DefinitionKind<T> kind, String yaml) {
+    try {
+      return kind.partitions(Definitions.readStored(yaml, kind));
+    } catch (ConfigException e) {
+      // The cluster may run a later release, whose settings this command cannot read.
+      return OptionalInt.empty();
+    }
   }
 
   private static List<String> authors(DefinitionDescription found) {

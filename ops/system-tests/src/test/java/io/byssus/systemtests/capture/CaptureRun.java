@@ -54,6 +54,7 @@ final class CaptureRun {
       kind: ChangeSource
       metadata: {name: shop}
       spec:
+        partitions: 4
         mariadb: {address: "127.0.0.1:%d", user: %s, passwordFile: shop}
         tables: [shop.*]
       ---

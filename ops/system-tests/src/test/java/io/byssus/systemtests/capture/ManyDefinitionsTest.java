@@ -41,6 +41,7 @@ final class ManyDefinitionsTest {
       kind: ChangeSource
       metadata: {name: shop%1$d}
       spec:
+        partitions: 4
         mariadb: {address: "127.0.0.1:%2$d", user: %3$s, passwordFile: shop}
         tables: [shop%1$d.*]
       ---

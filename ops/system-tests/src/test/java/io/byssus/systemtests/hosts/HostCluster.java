@@ -41,6 +41,7 @@ final class HostCluster {
       kind: ChangeSource
       metadata: {name: pg}
       spec:
+        partitions: 4
         postgresql: {address: '%1$s:%2$s', database: shop, user: capture, passwordFile: pg}
         tables: [public.*]
       ---
@@ -48,6 +49,7 @@ final class HostCluster {
       kind: ChangeSource
       metadata: {name: my}
       spec:
+        partitions: 4
         mysql: {address: '%1$s:%3$s', user: capture, passwordFile: my}
         tables: [shop.orders]
       ---
@@ -55,6 +57,7 @@ final class HostCluster {
       kind: View
       metadata: {name: pages}
       spec:
+        partitions: 4
         from: pg
         table: public.orders
         joins: [{name: c, one: public.customers, by: customer}]
@@ -76,7 +79,7 @@ final class HostCluster {
       apiVersion: byssus/v1
       kind: Signal
       metadata: {name: seen}
-      spec: {topic: visits, id: event.id, value: "{'v': 1}", keepLast: 10}
+      spec: {partitions: 4, topic: visits, id: event.id, value: "{'v': 1}", keepLast: 10}
       """;
 
   private final ClusterFiles files;

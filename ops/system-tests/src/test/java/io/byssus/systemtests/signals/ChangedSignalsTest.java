@@ -50,6 +50,7 @@ final class ChangedSignalsTest {
       kind: Signal
       metadata: {name: pages}
       spec:
+        partitions: 4
         topic: requests
         id: event.id
         value: %s
@@ -58,12 +59,12 @@ final class ChangedSignalsTest {
       apiVersion: byssus/v1
       kind: Segment
       metadata: {name: shoppers}
-      spec: {signal: pages, enter: event.page == '/shop', lasts: 36500d}
+      spec: {partitions: 4, signal: pages, enter: event.page == '/shop', lasts: 36500d}
       ---
       apiVersion: byssus/v1
       kind: Signal
       metadata: {name: recent}
-      spec: {signal: pages, keepFor: 1d}
+      spec: {partitions: 4, signal: pages, keepFor: 1d}
       """;
 
   private static String definitions(String value, String more) {

@@ -57,14 +57,14 @@ final class ExpiredOffsetsTest {
       apiVersion: byssus/v1
       kind: Signal
       metadata: {name: pages}
-      spec: {topic: requests, value: "{'page': event.url}"}
+      spec: {partitions: 4, topic: requests, value: "{'page': event.url}"}
       """;
   private static final String SESSION =
       """
       apiVersion: byssus/v1
       kind: Session
       metadata: {name: visits}
-      spec: {topic: requests, gap: 30m}
+      spec: {partitions: 4, topic: requests, gap: 30m}
       """;
   private static final String QUEUE =
       """

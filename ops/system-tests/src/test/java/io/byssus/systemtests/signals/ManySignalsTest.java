@@ -32,7 +32,7 @@ final class ManySignalsTest {
       apiVersion: byssus/v1
       kind: Session
       metadata: {name: visits-%d}
-      spec: {topic: visits, id: event.id, gap: 1h, values: [{name: ids, compute: last, of: event.id}]}
+      spec: {partitions: 4, topic: visits, id: event.id, gap: 1h, values: [{name: ids, compute: last, of: event.id}]}
       ---
       """;
 

@@ -45,12 +45,13 @@ final class SignalsRun {
       apiVersion: byssus/v1
       kind: Signal
       metadata: {name: films}
-      spec: {topic: visits, id: event.id, where: event.kind == 'film', value: event.bytes}
+      spec: {partitions: 4, topic: visits, id: event.id, where: event.kind == 'film', value: event.bytes}
       ---
       apiVersion: byssus/v1
       kind: Session
       metadata: {name: sessions}
       spec:
+        partitions: 4
         topic: visits
         id: event.id
         gap: 10m
@@ -60,6 +61,7 @@ final class SignalsRun {
       kind: Segment
       metadata: {name: fans}
       spec:
+        partitions: 4
         topic: visits
         id: event.id
         enter: event.kind == 'film'
@@ -70,6 +72,7 @@ final class SignalsRun {
       kind: Signal
       metadata: {name: previous}
       spec:
+        partitions: 4
         topic: visits
         id: event.id
         where: event.kind == 'leave'
@@ -80,6 +83,7 @@ final class SignalsRun {
       kind: Aggregate
       metadata: {name: traffic}
       spec:
+        partitions: 4
         topic: visits
         id: event.id
         over: [1d, 36500d]
@@ -90,6 +94,7 @@ final class SignalsRun {
       kind: Aggregate
       metadata: {name: stays}
       spec:
+        partitions: 4
         from: Session/sessions
         values: [{name: longest, compute: max, of: row.count}, {name: events, compute: sum, of: row.count}]
       """;

@@ -39,7 +39,7 @@ final class TakeoverTest {
       apiVersion: byssus/v1
       kind: Session
       metadata: {name: visits}
-      spec: {topic: visits, id: event.id, gap: 1h}
+      spec: {partitions: 4, topic: visits, id: event.id, gap: 1h}
       """;
 
   private static List<String> events(int from, int count) {

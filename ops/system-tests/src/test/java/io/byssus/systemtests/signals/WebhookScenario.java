@@ -52,7 +52,7 @@ final class WebhookScenario {
       apiVersion: byssus/v1
       kind: Segment
       metadata: {name: shoppers}
-      spec: {signal: pages, enter: "event.page in ['/shop', '/crowd']", lasts: 36500d}
+      spec: {partitions: 4, signal: pages, enter: "event.page in ['/shop', '/crowd']", lasts: 36500d}
       """;
   private static final String SECRET = "whsec_" + Base64.getEncoder().encodeToString(new byte[32]);
   private static final List<String> SINKS = List.of("nudge", "scores");

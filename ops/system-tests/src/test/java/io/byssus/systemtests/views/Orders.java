@@ -21,6 +21,7 @@ public final class Orders implements AutoCloseable {
       kind: ChangeSource
       metadata: {name: shop}
       spec:
+        partitions: 4
         mariadb: {address: "127.0.0.1:%d", user: %s, passwordFile: shop}
         tables: [shop.*]
       ---

@@ -1,5 +1,6 @@
 package io.byssus.signals.spec;
 
+import java.util.OptionalInt;
 import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.Endpoints;
@@ -19,8 +20,13 @@ abstract class EventKind<T extends EventSpec> implements DefinitionKind<T> {
     return spec.needs(name);
   }
 
-  @Override
-  public List<Alert> alerts() {
+    @Override
+    public OptionalInt partitions(T spec) {
+      return OptionalInt.of(spec.partitions());
+    }
+
+    @Override
+    public List<Alert> alerts() {
     return List.of(Alert.LAG, Alert.SILENCE, Alert.DEAD_LETTERS);
   }
 

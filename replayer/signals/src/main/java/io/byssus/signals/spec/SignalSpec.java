@@ -1,5 +1,6 @@
 package io.byssus.signals.spec;
 
+import io.byssus.definitions.Partitions;
 import io.byssus.definitions.DefinitionKind;
 import io.byssus.expressions.CelExpression;
 import io.byssus.runtime.config.Section;
@@ -35,8 +36,6 @@ public record SignalSpec(
   /** What {@code value} knows beside the event, where there is a join. */
   public static final String JOINED = CelExpression.JOINED;
 
-  private static final int USUAL_PARTITIONS = 4;
-  private static final int MOST_PARTITIONS = 256;
   private static final int MOST_KEPT = 1_000;
   private static final Duration LONGEST = Duration.ofDays(36_500);
 
@@ -64,11 +63,9 @@ public record SignalSpec(
   }
 
   static int partitions(Section spec) {
-    return spec.integer("partitions", 1, MOST_PARTITIONS)
-        .about(
+    return Partitions.read(spec, 
             "the number of Kafka partitions over which users are distributed; if you change it, all"
-                + " results are computed again")
-        .orElse(USUAL_PARTITIONS);
+                + " results are computed again");
   }
 
   private static final class Kind extends EventKind<SignalSpec> {

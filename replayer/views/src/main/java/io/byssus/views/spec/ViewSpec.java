@@ -1,5 +1,7 @@
 package io.byssus.views.spec;
 
+import java.util.OptionalInt;
+import io.byssus.definitions.Partitions;
 import io.byssus.definitions.ClassName;
 import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.DefinitionName;
@@ -51,8 +53,6 @@ public record ViewSpec(
   public static final DefinitionKind<ViewSpec> KIND = checked(TableCheck.NONE);
 
   private static final Pattern IDENTIFIERS = Pattern.compile("[\\w.]+");
-  private static final int USUAL_PARTITIONS = 4;
-  private static final int MOST_PARTITIONS = 256;
 
   public ViewSpec {
     joins = List.copyOf(joins);
@@ -150,11 +150,9 @@ public record ViewSpec(
           joins,
           document,
           function,
-          spec.integer("partitions", 1, MOST_PARTITIONS)
-              .about(
+          Partitions.read(spec, 
                   "the number of Kafka partitions over which the documents are distributed; if you"
-                      + " change it, all documents are computed again")
-              .orElse(USUAL_PARTITIONS),
+                      + " change it, all documents are computed again"),
           ViewIndex.readAll(
               spec,
               field ->
@@ -230,6 +228,11 @@ public record ViewSpec(
       spec.function().ifPresent(needs::plugin);
       spec.tables().filter(ViewTable::isDerived).map(ViewTable::input).forEach(needs::readsResults);
       return needs;
+    }
+
+    @Override
+    public OptionalInt partitions(ViewSpec spec) {
+      return OptionalInt.of(spec.partitions());
     }
 
     @Override
