@@ -174,6 +174,8 @@ final class TopicReplicationTest {
                 GreetingConnectors.Source.class.getName(),
                 GreetingConnectors.Sink.class.getName()));
     client.signals().send("visits", List.of("{\"user\":\"ada\",\"time\":1700000000000,\"id\":1}"));
+    // This event becomes a dead letter of the signal.
+    client.signals().send("visits", List.of("{\"user\":\"ada\",\"time\":\"never\",\"id\":2}"));
   }
 
   private static void repairsTopicsOfAnOlderRelease(TestCluster cluster, Topics topics) {

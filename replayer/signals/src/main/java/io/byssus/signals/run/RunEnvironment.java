@@ -1,5 +1,6 @@
 package io.byssus.signals.run;
 
+import io.byssus.replayer.streams.StreamsSettings;
 import io.byssus.client.ByssusClientException;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.runtime.kafka.Topics;
@@ -30,6 +31,7 @@ final class RunEnvironment implements Environment {
   private final BooleanSupplier loading;
   private volatile Topics topics;
   private volatile boolean keepsRows = true;
+  private volatile boolean hasDeadLetterTopic;
   private volatile long polledNanos = System.nanoTime();
   private long nextFormatCheck = System.nanoTime();
 
@@ -75,6 +77,14 @@ final class RunEnvironment implements Environment {
   @Override
   public boolean keepsRows() {
     return keepsRows;
+  }
+
+  @Override
+  public void prepareDeadLetters(String topic) {
+    if (!hasDeadLetterTopic) {
+      topics.create(topic, 1, StreamsSettings.KEPT);
+      hasDeadLetterTopic = true;
+    }
   }
 
   /** Records that the application has fetched events. */

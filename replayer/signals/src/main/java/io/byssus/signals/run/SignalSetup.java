@@ -78,7 +78,6 @@ record SignalSetup(SignalNames names, SignalPlan plan, ReplayerContext context, 
   /** Creates the generation's topics, and returns the partitions of its results. */
   List<TopicPartition> prepareTopics() {
     List<TopicSpec> wanted = new ArrayList<>();
-    wanted.add(new TopicSpec(names.deadLetters(), 1, StreamsSettings.KEPT));
     wanted.add(OffsetBackup.topic(names.application()));
     if (SignalTopology.keepsEvents(plan.spec(), plan.retraction())
         || SignalTopology.tracksRows(plan.spec())) {
@@ -124,7 +123,7 @@ record SignalSetup(SignalNames names, SignalPlan plan, ReplayerContext context, 
     }
     List<TopicPartition> outputs = new ArrayList<>(results);
     outputs.addAll(byUser);
-    outputs.add(new TopicPartition(names.deadLetters(), 0));
+    outputs.addAll(topics.partitions(names.deadLetters()));
     try (var reader = new TopicReader(context.kafka(), names.application() + ".check")) {
       return !reader.scanAll(outputs, record -> ControlRecords.isKey(record.key()));
     }

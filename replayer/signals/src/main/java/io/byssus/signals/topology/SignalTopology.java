@@ -125,7 +125,7 @@ public final class SignalTopology {
         settings = settings(plan.spec(), rules, environment, options);
         results = keep(builder, results, Role.MERGE, plan, settings, counts, options);
       }
-      send(results, "results");
+      send(results, "results", plan, environment);
     }
     return builder.build();
   }
@@ -161,8 +161,8 @@ public final class SignalTopology {
       }
     }
     // Two sinks, for the reason given in read().
-    Optional.ofNullable(events).ifPresent(stream -> send(stream, "results"));
-    Optional.ofNullable(tables).ifPresent(stream -> send(stream, "table-results"));
+    Optional.ofNullable(events).ifPresent(stream -> send(stream, "results", plan, environment));
+    Optional.ofNullable(tables).ifPresent(stream -> send(stream, "table-results", plan, environment));
   }
 
   /** The records of a source, or the real changes of its rows if its mode needs them. */
@@ -227,7 +227,7 @@ public final class SignalTopology {
     if (events != null && tracked != null) {
       // Merged, the streams would share a task. Its stores would then have the partitions of a
       // source topic, and Kafka Streams would fail once partitions are added to that topic.
-      onward(tracked, "dead-results").to(BY_USER, Produced.with(BYTES, BYTES).withName("claims"));
+      onward(tracked, "dead-results", plan, environment).to(BY_USER, Produced.with(BYTES, BYTES).withName("claims"));
     }
     return events == null ? tracked : events;
   }
@@ -238,8 +238,8 @@ public final class SignalTopology {
   }
 
   /** Sends the dead letters of a stream to a sink with a name, and returns the other records. */
-  private static KStream<byte[], byte[]> onward(KStream<byte[], Outgoing> stream, String sink) {
-    send(stream.filter((key, value) -> !value.topic().equals(KeepStep.ONWARD)), sink);
+  private static KStream<byte[], byte[]> onward(KStream<byte[], Outgoing> stream, String sink, SignalPlan plan, Environment environment) {
+    send(stream.filter((key, value) -> !value.topic().equals(KeepStep.ONWARD)), sink, plan, environment);
     return stream
         .filter((key, value) -> value.topic().equals(KeepStep.ONWARD))
         .mapValues(Outgoing::value);
@@ -266,7 +266,7 @@ public final class SignalTopology {
       EventCounts counts,
       Options options) {
 
-    return onward(read, role.name("dead-letters"))
+    return onward(read, role.name("dead-letters"), plan, settings.environment())
         .repartition(
             Repartitioned.with(BYTES, BYTES)
                 .withName(role == Role.MERGE ? "by-result" : "by-user")
@@ -295,9 +295,15 @@ public final class SignalTopology {
             .withTimestampExtractor(new RecordTime(Set.copyOf(plan.histories().values()))));
   }
 
-  private static void send(KStream<byte[], Outgoing> outgoing, String name) {
+  private static void send(KStream<byte[], Outgoing> outgoing, String name, SignalPlan plan, Environment environment) {
     outgoing.to(
-        (key, value, context) -> value.topic(),
+        (key, value, context) -> {
+  if (value.topic().equals(plan.deadLetters())) {
+    // The producer would let the broker create the topic, with the broker's settings.
+    environment.prepareDeadLetters(value.topic());
+  }
+  return value.topic();
+},
         Produced.with(BYTES, Outgoing.SERDE)
             .withStreamPartitioner(Outgoing.BY_USER)
             .withName(name));

@@ -1,5 +1,6 @@
 package io.byssus.views.run;
 
+import java.util.ArrayList;
 import io.byssus.client.views.DocumentFunction;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.ReplayerContext;
@@ -105,18 +106,23 @@ record ViewInputs(ViewNames names, ViewSpec spec, ViewPlan plan, List<ViewSource
     return numbers;
   }
 
-  /** Creates the generation's topics, and returns the partitions of its documents. */
-  List<TopicPartition> createTopics(Topics topics) {
-    String documents = names().topics().topic(names().documents());
-    String pages = names().topics().topic(names().pages());
-    return topics
-        .create(
-            List.of(
-                new TopicSpec(names().deadLetters(), 1, StreamsSettings.KEPT),
-                OffsetBackup.topic(names().application()),
-                new TopicSpec(pages, partitions(), ResultTopics.SETTINGS),
-                new TopicSpec(names().notifications(), partitions(), ResultTopics.SETTINGS),
-                new TopicSpec(documents, partitions(), ResultTopics.SETTINGS)))
-        .get(documents);
+  /**
+   * Creates the generation's topics, and returns the partitions of its documents. The topic for
+   * dead letters is created with the first one.
+   *
+   * @param typed false if the generation began before cluster format 5, when dispatchers may
+   *     require the topic of pages even without joins
+   */
+  List<TopicPartition> createTopics(Topics topics, boolean typed) {
+    String documents = names.topics().topic(names.documents());
+    List<TopicSpec> wanted = new ArrayList<>();
+    wanted.add(OffsetBackup.topic(names.application()));
+    if (spec.hasPages() || !typed) {
+      String pages = names.topics().topic(names.pages());
+      wanted.add(new TopicSpec(pages, partitions(), ResultTopics.SETTINGS));
+    }
+    wanted.add(new TopicSpec(names.notifications(), partitions(), ResultTopics.SETTINGS));
+    wanted.add(new TopicSpec(documents, partitions(), ResultTopics.SETTINGS));
+    return topics.create(wanted).get(documents);
   }
 }

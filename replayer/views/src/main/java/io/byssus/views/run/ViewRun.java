@@ -214,7 +214,7 @@ public final class ViewRun implements GenerationRun {
       var plan = new IndexPlan(spec.indexes(), documents);
       indexes = Optional.of(new IndexRun(names, plan, context, () -> !isServed()));
     }
-    List<TopicPartition> results = inputs.createTopics(topics);
+    List<TopicPartition> results = inputs.createTopics(topics, generation.typed());
     ViewTasks running = new ViewTasks(inputs, databases, topics, context, () -> !isServed());
     tasks = Optional.of(running);
     running.onMirrored(loop::wakeUp);

@@ -64,8 +64,7 @@ final class ViewTasks implements AutoCloseable {
   private final Map<ViewSource, SinkFeed> indexers = new LinkedHashMap<>();
   private final List<LongSupplier> deadLetters = new ArrayList<>();
   private final LongAdder documents = new LongAdder();
-  private final ResultSink pager;
-  private final PageTarget pages;
+  private final Optional<PageTarget> pages;
   private final List<ViewWorker> workers = new ArrayList<>();
   private final List<DocumentTemplate> templates = new ArrayList<>();
   private final Namespace rows;
@@ -112,20 +111,10 @@ final class ViewTasks implements AutoCloseable {
     this.building = building;
     backup = new OffsetBackup(context.kafka(), context.clusterName(), names.application());
 
-    PageFollower follower = new PageFollower(inputs.plan(), stored, sender, PAGE_SIZE);
     pages =
-        new PageTarget(
-            names.pagers(), follower, new NotificationThrottle(topics, names, inputs.partitions()));
-    pager =
-        closing(
-            ResultSink.start(
-                names.pagers(),
-                backup,
-                names.topics(),
-                Set.of(names.pages()),
-                pages,
-                names.deadLetters(),
-                context));
+        inputs.spec().hasPages()
+            ? Optional.of(startPager(inputs, stored, topics, context))
+            : Optional.empty();
     var weigher = new RowWeigher(plan, closing(new SourceWeights(databases))::of);
     RowTarget.OldRows oldRows =
         RowTarget.OldRows.of(
@@ -179,8 +168,30 @@ final class ViewTasks implements AutoCloseable {
         workers.add(new DocumentLoop(context.kafka(), names, writers, builder, workers.size()));
       }
     }
-    pages.start();
+    pages.ifPresent(PageTarget::start);
     workers.forEach(worker -> closing(worker).start());
+  }
+
+  private PageTarget startPager(
+      ViewInputs inputs, StoredRows stored, Topics topics, ReplayerContext context) {
+    ViewNames names = inputs.names();
+    var target =
+        new PageTarget(
+            names.pagers(),
+            new PageFollower(plan, stored, sender, PAGE_SIZE),
+            new NotificationThrottle(topics, names, inputs.partitions()));
+    ResultSink pager =
+        closing(
+            ResultSink.start(
+                names.pagers(),
+                backup,
+                names.topics(),
+                Set.of(names.pages()),
+                target,
+                names.deadLetters(),
+                context));
+    deadLetters.add(pager::deadLetters);
+    return target;
   }
 
   private SinkFeed startFeed(ViewSource source, RowTarget target, ReplayerContext context) {
@@ -276,7 +287,7 @@ final class ViewTasks implements AutoCloseable {
   }
 
   long deadLetters() {
-    return pager.deadLetters() + deadLetters.stream().mapToLong(LongSupplier::getAsLong).sum();
+    return deadLetters.stream().mapToLong(LongSupplier::getAsLong).sum();
   }
 
   /** Adds how the computation of documents goes. */
@@ -301,7 +312,7 @@ final class ViewTasks implements AutoCloseable {
       documents.setProgress(String.join("; ", holds));
     }
     String problems =
-        Stream.concat(workers.stream().map(ViewWorker::problem), Stream.of(pages.problem()))
+        Stream.concat(workers.stream().map(ViewWorker::problem), pages.stream().map(PageTarget::problem))
             .filter(problem -> !problem.isEmpty())
             .distinct()
             .collect(Collectors.joining("; "));

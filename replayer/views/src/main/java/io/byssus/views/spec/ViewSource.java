@@ -26,6 +26,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param tables the tables that the view reads
  * @param expires whether rows expire, so that the view reads them through an {@link ExpiringCopy}
  * @param indexers the consumer group that mirrors the rows
+ * @param paged see {@link ViewSpec#hasPages}
  */
 public record ViewSource(
     ViewNames view,
@@ -33,7 +34,7 @@ public record ViewSource(
     int generation,
     Set<TableName> tables,
     boolean expires,
-    String indexers) {
+    String indexers, boolean paged) {
   public ViewSource {
     tables = Set.copyOf(tables);
   }
@@ -59,7 +60,7 @@ public record ViewSource(
           int number = generations.get(input);
           boolean copied = TableInput.isDerived(input) && expires.test(input, number);
           String group = spec.isTransactional() ? view.workers() : view.indexers(id(input));
-          sources.add(new ViewSource(view, input, number, own, copied, group));
+          sources.add(new ViewSource(view, input, number, own, copied, group, spec.hasPages()));
         });
     return sources;
   }
@@ -104,7 +105,7 @@ public record ViewSource(
   /** The stages from the input's topics until a document is served. */
   public List<Stage> stages(Function<String, List<TopicPartition>> find) {
     List<Stage> stages = new ArrayList<>(indexing(find));
-    stages.add(ViewStages.paging(view, find));
+    ViewStages.paging(this, find).ifPresent(stages::add);
     stages.addAll(ViewStages.serving(view, find));
     return stages;
   }

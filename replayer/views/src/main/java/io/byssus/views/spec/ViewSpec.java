@@ -75,6 +75,11 @@ public record ViewSpec(
     return atomicity.equals(Optional.of(Atomicity.TRANSACTION));
   }
 
+  /** Whether it needs a topic and a task for pages of references, which only joins have. */
+  public boolean hasPages() {
+    return !joins.isEmpty();
+  }
+
   /** Returns this view with an atomicity, unless it sets one itself. */
   public ViewSpec withDefault(Atomicity chosen) {
     return new ViewSpec(

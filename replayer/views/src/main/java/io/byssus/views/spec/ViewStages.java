@@ -47,7 +47,7 @@ public final class ViewStages {
     List<Stage> stages = new ArrayList<>();
     for (int pass = 0; pass < passes(spec); pass++) {
       (pass == 0 ? first : all).forEach(source -> stages.addAll(source.indexing(cached)));
-      stages.add(paging(view, cached));
+      paging(all.get(0), cached).ifPresent(stages::add);
     }
     stages.addAll(serving(view, cached));
     index(spec, view, cached).ifPresent(stages::add);
@@ -70,8 +70,11 @@ public final class ViewStages {
             new Stage(view.indexGroup(), find.apply(view.topics().topic(view.documents()))));
   }
 
-  static Stage paging(ViewNames view, Function<String, List<TopicPartition>> find) {
-    return new Stage(view.pagers(), find.apply(view.topics().topic(view.pages())));
+  static Optional<Stage> paging(ViewSource source, Function<String, List<TopicPartition>> find) {
+    ViewNames view = source.view();
+    return source.paged()
+        ? Optional.of(new Stage(view.pagers(), find.apply(view.topics().topic(view.pages()))))
+        : Optional.empty();
   }
 
   static List<Stage> serving(ViewNames view, Function<String, List<TopicPartition>> find) {
