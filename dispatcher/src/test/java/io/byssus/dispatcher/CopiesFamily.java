@@ -1,6 +1,5 @@
 package io.byssus.dispatcher;
 
-import java.util.OptionalInt;
 import io.byssus.definitions.ConnectionSettings;
 import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.DefinitionName;
@@ -14,6 +13,7 @@ import io.byssus.runtime.config.Section;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 
 /**

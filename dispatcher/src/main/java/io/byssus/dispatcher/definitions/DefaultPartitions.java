@@ -43,7 +43,8 @@ final class DefaultPartitions {
     try (Topics topics = kafka.topics(clusterName, KAFKA_TIMEOUT)) {
       return topics.brokers().size() == 1;
     } catch (KafkaException e) {
-      LOG.warn("New definitions get {} partitions by default: {}", Partitions.DEFAULT, e.getMessage());
+      LOG.warn(
+          "New definitions get {} partitions by default: {}", Partitions.DEFAULT, e.getMessage());
       return false;
     }
   }

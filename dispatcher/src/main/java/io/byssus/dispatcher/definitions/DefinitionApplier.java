@@ -105,7 +105,8 @@ final class DefinitionApplier {
   }
 
   /** What became of each document, in the order of the text. */
-  List<AppliedDefinition> apply(boolean validateOnly, int clusterFormat, DefaultPartitions partitions) {
+  List<AppliedDefinition> apply(
+      boolean validateOnly, int clusterFormat, DefaultPartitions partitions) {
     var graph = new DefinitionGraph(stored.all(""));
     if (clusterFormat >= Formats.DEFAULT_PARTITIONS) {
       definitions.replaceAll(each -> partitions.resolve(each, graph.generations(each.name())));

@@ -1,6 +1,5 @@
 package io.byssus.dispatcher.definitions;
 
-import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.clustermap.health.ReleasedParts;
 import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.DefinitionName;
@@ -34,6 +33,7 @@ import io.byssus.proto.internal.v1.ListStoredDefinitionsResponse;
 import io.byssus.proto.internal.v1.StoredDefinition;
 import io.byssus.runtime.Rpcs;
 import io.byssus.runtime.access.Caller;
+import io.byssus.runtime.kafka.KafkaClients;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import java.time.Duration;
@@ -56,8 +56,11 @@ public final class DefinitionService implements BindableService {
 
   /** A service that stores nothing itself. */
   public DefinitionService(
-      LeaderCalls leader, KafkaClients kafka, Supplier<String> clusterName, IntSupplier clusterFormat) {
- this.kafka = kafka;
+      LeaderCalls leader,
+      KafkaClients kafka,
+      Supplier<String> clusterName,
+      IntSupplier clusterFormat) {
+    this.kafka = kafka;
     this.clusterFormat = clusterFormat;
     this.clusterName = clusterName;
     stored = new StoredDefinitions(leader);
@@ -91,7 +94,8 @@ public final class DefinitionService implements BindableService {
     DefinitionApplier text = new DefinitionApplier(stored, access(), request.getYaml());
     text.refuseUnsafeSettings(clusterName.get());
     text.refuseNewerSettings(clusterFormat.getAsInt());
-    var partitions = new DefaultPartitions(() -> DefaultPartitions.hasOneBroker(kafka, clusterName.get()));
+    var partitions =
+        new DefaultPartitions(() -> DefaultPartitions.hasOneBroker(kafka, clusterName.get()));
     return ApplyDefinitionsResponse.newBuilder()
         .addAllApplied(text.apply(request.getValidateOnly(), clusterFormat.getAsInt(), partitions))
         .build();

@@ -13,7 +13,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class DefaultPartitionsTest {
-  private static final String HEAD = "apiVersion: byssus/v1\nkind: Source\nmetadata: {name: shop}\n";
+  private static final String HEAD =
+      "apiVersion: byssus/v1\nkind: Source\nmetadata: {name: shop}\n";
   private static final String OMITTED = HEAD + "spec:\n  table: a # the orders\n";
   private static final String ONE = OMITTED + "  partitions: 1\n";
   private static final String FOUR = OMITTED + "  partitions: 4\n";
@@ -55,7 +56,8 @@ class DefaultPartitionsTest {
   @Test
   void removingAnotherNumberReturnsToTheKeptGeneration() {
     assertEquals(ONE, stored(OMITTED, 3, generation(SERVING, EIGHT), generation(KEPT, ONE)));
-    assertEquals(OMITTED, stored(OMITTED, 1, generation(SERVING, EIGHT), generation(KEPT, OMITTED)));
+    assertEquals(
+        OMITTED, stored(OMITTED, 1, generation(SERVING, EIGHT), generation(KEPT, OMITTED)));
   }
 
   @Test
@@ -65,7 +67,8 @@ class DefaultPartitionsTest {
     String first = "spec:\n    table: |\n      \uD83D\uDE00\n      b\n";
     assertEquals(first + "    partitions: 1\n" + HEAD, stored(first + HEAD, 1));
     assertEquals(
-        "{apiVersion: \"byssus/v1\", kind: \"Source\", metadata: {name: \"shop\"}, spec: {partitions: 1, table: \"a\"}}\n",
+        "{apiVersion: \"byssus/v1\", kind: \"Source\", metadata: {name: \"shop\"}, spec:"
+            + " {partitions: 1, table: \"a\"}}\n",
         stored(HEAD + "spec: &anchor {table: a}\n", 1));
   }
 }

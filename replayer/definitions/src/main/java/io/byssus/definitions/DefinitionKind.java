@@ -1,6 +1,5 @@
 package io.byssus.definitions;
 
-import java.util.OptionalInt;
 import io.byssus.model.Alert;
 import io.byssus.model.Permission;
 import io.byssus.proto.definitions.v1.Endpoint;
@@ -8,6 +7,7 @@ import io.byssus.runtime.config.Section;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * One kind of definition. What it reads is also its JSON Schema, so every setting has a few words

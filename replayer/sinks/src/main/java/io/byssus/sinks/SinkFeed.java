@@ -390,6 +390,11 @@ public final class SinkFeed {
     return report.parts();
   }
 
+  /** The tables whose first snapshot the group has applied. Thread-safe. */
+  public Set<TableName> complete() {
+    return report.complete();
+  }
+
   /** Whether the group has applied the first snapshot of all tables. */
   public boolean ready() {
     return report.ready();

@@ -1,11 +1,10 @@
 package io.byssus.tables;
 
-import java.util.OptionalInt;
-import io.byssus.definitions.Partitions;
 import io.byssus.definitions.ConnectionSettings;
 import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.Endpoints;
 import io.byssus.definitions.Needs;
+import io.byssus.definitions.Partitions;
 import io.byssus.model.Alert;
 import io.byssus.proto.definitions.v1.Endpoint;
 import io.byssus.runtime.config.Section;
@@ -19,6 +18,7 @@ import io.byssus.tables.postgres.PostgresOrigin;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -105,9 +105,10 @@ public record ChangeSourceSpec(
                   "the text columns whose values are captured as ***, each as"
                       + " DATABASE.TABLE.COLUMN")
               .orElse(List.of()),
-          Partitions.read(spec, 
-                  "the number of partitions of each table's Kafka topic; if you change it, all"
-                      + " tables are captured again"),
+          Partitions.read(
+              spec,
+              "the number of partitions of each table's Kafka topic; if you change it, all"
+                  + " tables are captured again"),
           spec.integer("snapshotRowsPerSecond", 0, MAX_SNAPSHOT_RATE)
               .about("the most rows that snapshots read per second, or 0 for no limit")
               .orElse(0));

@@ -6,12 +6,14 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Requests that capture report when the topics of some tables contain everything that the database
- * has committed so far. Its sender repeats it until it is complete.
+ * has committed so far. Its sender repeats it until it is complete. During a first snapshot,
+ * capture copies those tables before the others.
  *
  * @param id random, and equal in all repetitions
  * @param passive whether capture must leave an idle database idle, and so may miss commits that are
@@ -41,6 +43,11 @@ public record Probe(String id, List<Table> tables, boolean passive) {
    *     if the source is not a SQL database.
    */
   public record Response(String id, String heldBy, List<String> positions) {}
+
+  /** The record that sends this probe to a source. */
+  public ProducerRecord<byte[], byte[]> record(ChangeTopics source) {
+    return new ProducerRecord<>(source.probes(), 0, null, CaptureJson.write(this));
+  }
 
   /** The final response. */
   public Response complete(List<String> positions) {

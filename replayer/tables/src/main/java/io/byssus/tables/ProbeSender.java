@@ -16,7 +16,6 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.Producer;
-import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -98,10 +97,7 @@ public final class ProbeSender implements AutoCloseable {
 
   private void sendIfDue(ChangeTopics source, Open one) {
     if (System.nanoTime() - one.sendAt >= 0) {
-      Topics.get(
-          producer.send(
-              new ProducerRecord<>(source.probes(), 0, null, CaptureJson.write(one.probe))),
-          "write to topic " + source.probes());
+      Topics.get(producer.send(one.probe.record(source)), "write to topic " + source.probes());
       one.sendAt = System.nanoTime() + REPEAT_NANOS;
     }
   }

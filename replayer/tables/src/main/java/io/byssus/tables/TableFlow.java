@@ -28,33 +28,42 @@ public record TableFlow(Topics topics, ReplayerContext context) {
    * The stages of all definitions that precede a generation, each after those that it reads from.
    *
    * @param inputs the generations that it reads from
-   * @return empty while one of them is being built, or the control plane is unavailable
+   * @return empty while one of the inputs is being built, or the control plane is unavailable
    */
   public Optional<List<Stage>> upstream(Map<DefinitionName, Integer> inputs) {
     List<Stage> stages = new ArrayList<>();
     try {
-      return add(inputs, new HashSet<>(), stages) ? Optional.of(stages) : Optional.empty();
+      List<TableGeneration> direct = inputs.entrySet().stream().map(this::fetch).toList();
+      // Only these must be built: a view can serve before its source is.
+      if (direct.stream().anyMatch(TableGeneration::building)) {
+        return Optional.empty();
+      }
+      Set<Integer> seen = new HashSet<>();
+      for (TableGeneration input : direct) {
+        if (seen.add(input.number())) {
+          add(input, seen, stages);
+        }
+      }
+      return Optional.of(stages);
     } catch (ByssusClientException e) {
       // The caller retries, and fires no timer until then.
       return Optional.empty();
     }
   }
 
-  private boolean add(Map<DefinitionName, Integer> inputs, Set<Integer> seen, List<Stage> stages) {
-    for (Map.Entry<DefinitionName, Integer> input : inputs.entrySet()) {
-      if (!seen.add(input.getValue())) {
-        continue;
-      }
-      TableGeneration generation =
-          TableGeneration.fetch(context.client().definitions(), input.getKey(), input.getValue());
-      if (generation.building() || !add(generation.inputs(), seen, stages)) {
-        return false;
-      }
-      if (TableInput.isDerived(input.getKey())) {
-        stages.addAll(family(input.getKey()).stages(generation, topics, context));
+  private void add(TableGeneration generation, Set<Integer> seen, List<Stage> stages) {
+    for (Map.Entry<DefinitionName, Integer> input : generation.inputs().entrySet()) {
+      if (seen.add(input.getValue())) {
+        add(fetch(input), seen, stages);
       }
     }
-    return true;
+    if (TableInput.isDerived(generation.definition())) {
+      stages.addAll(family(generation.definition()).stages(generation, topics, context));
+    }
+  }
+
+  private TableGeneration fetch(Map.Entry<DefinitionName, Integer> input) {
+    return TableGeneration.fetch(context.client().definitions(), input.getKey(), input.getValue());
   }
 
   /** The family of a definition whose results are a table. */

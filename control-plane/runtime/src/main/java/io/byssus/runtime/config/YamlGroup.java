@@ -1,6 +1,5 @@
 package io.byssus.runtime.config;
 
-import org.snakeyaml.engine.v2.exceptions.Mark;
 import com.google.gson.JsonPrimitive;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -10,6 +9,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.snakeyaml.engine.v2.common.FlowStyle;
+import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.NodeTuple;
@@ -91,7 +91,9 @@ public final class YamlGroup {
       spliced.insert(index(mapping.getStartMark()) + 1, entry + ", ");
     } else {
       int indent = mapping.getValue().get(0).getKeyNode().getStartMark().orElseThrow().getColumn();
-      spliced.insert(yaml.lastIndexOf('\n', index(mapping.getEndMark()) - 1) + 1, " ".repeat(indent) + entry + "\n");
+      spliced.insert(
+          yaml.lastIndexOf('\n', index(mapping.getEndMark()) - 1) + 1,
+          " ".repeat(indent) + entry + "\n");
     }
     settings.putAll(settings());
     settings.putIfAbsent(name, Integer.toString(value));

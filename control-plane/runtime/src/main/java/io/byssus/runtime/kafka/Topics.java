@@ -2,6 +2,7 @@ package io.byssus.runtime.kafka;
 
 import io.byssus.runtime.Await;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -190,7 +191,9 @@ public final class Topics implements AutoCloseable {
   }
 
   private List<TopicDescription> ensure(List<TopicSpec> wanted, Supplier<Replication> replication) {
-    var missing = wanted.stream().filter(topic -> describe(topic.name()).isEmpty()).toList();
+    List<String> names = wanted.stream().map(TopicSpec::name).toList();
+    List<String> existing = describe(names).stream().map(TopicDescription::name).toList();
+    var missing = wanted.stream().filter(topic -> !existing.contains(topic.name())).toList();
     Map<String, Uuid> created = new HashMap<>();
     if (!missing.isEmpty()) {
       Replication copies = replication.get();
@@ -200,39 +203,38 @@ public final class Topics implements AutoCloseable {
             .ifPresent(id -> created.put(topic, id));
       }
     }
-    return wanted.stream()
-        .map(topic -> awaitHosted(topic.name(), Optional.ofNullable(created.get(topic.name()))))
-        .toList();
+    return awaitHosted(names, created);
   }
 
-  private TopicDescription awaitHosted(String topic, Optional<Uuid> created) {
+  private List<TopicDescription> awaitHosted(List<String> topics, Map<String, Uuid> created) {
     // Brokers receive a new topic after the controller has confirmed it, and may still report a
     // deleted one of that name. Until they host every partition, an idempotent producer's first
     // batches fail permanently (KAFKA-15591).
-    Await.Poll<Optional<TopicDescription>, RuntimeException> hosted =
+    Predicate<TopicDescription> current =
+        found -> created.getOrDefault(found.name(), found.topicId()).equals(found.topicId());
+    Await.Poll<Optional<List<TopicDescription>>, RuntimeException> hosted =
         () ->
-            describe(topic)
-                .filter(found -> created.map(found.topicId()::equals).orElse(true))
-                .filter(this::isHosted);
+            Optional.of(describe(topics))
+                .filter(found -> found.stream().filter(current).count() == topics.size())
+                .filter(this::areHosted);
     try {
       return Await.present(PROPAGATION_TIMEOUT, POLL_INTERVAL, hosted)
-          .orElseThrow(
-              () -> new KafkaException("Topic " + topic + " was created, but no broker hosts it"));
+          .orElseThrow(() -> new KafkaException("No broker hosts the new topics " + topics));
     } catch (InterruptedException e) {
-      throw new InterruptException("Interrupted while waiting for topic " + topic, e);
+      throw new InterruptException("Interrupted while waiting for topics " + topics, e);
     }
   }
 
   /** Ignores offline partitions: those of a new topic have leaders, and the others stay usable. */
-  private boolean isHosted(TopicDescription topic) {
-    List<TopicPartition> online =
-        topic.partitions().stream()
-            .filter(Topics::isOnline)
-            .map(partition -> new TopicPartition(topic.name(), partition.partition()))
-            .toList();
+  private boolean areHosted(List<TopicDescription> topics) {
+    List<TopicPartition> online = new ArrayList<>();
+    for (TopicDescription topic : topics) {
+      topic.partitions().stream()
+          .filter(Topics::isOnline)
+          .forEach(one -> online.add(new TopicPartition(topic.name(), one.partition())));
+    }
     var ends = admin.listOffsets(specs(online, OffsetSpec.latest())).all();
-    return getUnless(UnknownTopicOrPartitionException.class, ends, "reach topic " + topic.name())
-        .isPresent();
+    return getUnless(UnknownTopicOrPartitionException.class, ends, "reach new topics").isPresent();
   }
 
   /** Whether a partition has a leader. */
@@ -247,10 +249,16 @@ public final class Topics implements AutoCloseable {
 
   /** Describes a topic; empty if it does not exist. */
   public Optional<TopicDescription> describe(String topic) {
-    return getUnless(
-        UnknownTopicOrPartitionException.class,
-        admin.describeTopics(List.of(topic)).topicNameValues().get(topic),
-        "describe topic " + topic);
+    return describe(List.of(topic)).stream().findFirst();
+  }
+
+  /** Describes those of some topics that exist, in their order and with one request. */
+  private List<TopicDescription> describe(List<String> topics) {
+    var results = admin.describeTopics(topics).topicNameValues();
+    var unknown = UnknownTopicOrPartitionException.class;
+    return topics.stream()
+        .flatMap(name -> getUnless(unknown, results.get(name), "describe topic " + name).stream())
+        .toList();
   }
 
   /** The partitions of a topic; empty if it does not exist. */

@@ -83,10 +83,11 @@ final class DefinitionDraft {
     boolean frozen =
         wanted(key).filter(Generation::getFrozen).isPresent()
             || inputs.stream().anyMatch(this::isFrozen);
-    giveUp(key, generation -> generation.getState() == GenerationState.BUILDING);
+    abandonBuild(key);
     Optional<Generation> built =
         generations(key).stream()
             .filter(Definitions::runs)
+            .filter(generation -> !Definitions.isUnbuilt(generation))
             .filter(generation -> frozen || !generation.getFrozen())
             .filter(same)
             .findFirst();
@@ -106,14 +107,14 @@ final class DefinitionDraft {
 
   /** Starts a generation that runs, and a new epoch. What was being built is given up. */
   void rebuild(DefinitionKey key, DefinitionText text, List<GenerationInput> inputs) {
-    giveUp(key, generation -> generation.getState() == GenerationState.BUILDING);
+    abandonBuild(key);
     Generation.Builder next = next(text, inputs);
     add(key, next.setEpoch(next.getNumber()));
   }
 
   /** Starts a successor with a generation's text and inputs. What was being built is given up. */
   void renew(DefinitionKey key, Generation model) {
-    giveUp(key, generation -> generation.getState() == GenerationState.BUILDING);
+    abandonBuild(key);
     DefinitionText text = DefinitionRules.text(key, model);
     add(key, next(text, model.getInputsList()).setEpoch(model.getEpoch()));
   }
@@ -186,6 +187,32 @@ final class DefinitionDraft {
             generation.setState(GenerationState.KEPT).setKeptUntilMs(nowMs + keepMs);
           }
         });
+  }
+
+  /**
+   * Gives up the generation that is being built. If a generation that has served reads from it, it
+   * keeps running until that reader is removed.
+   */
+  void abandonBuild(DefinitionKey key) {
+    change(
+        key,
+        generation -> {
+          if (generation.getState() == GenerationState.BUILDING) {
+            boolean needed =
+                generation.hasTypes()
+                    && !generation.getFrozen()
+                    && hasServedReader(generation.getNumber());
+            generation.setState(needed ? GenerationState.KEPT : GenerationState.REMOVING);
+          }
+        });
+  }
+
+  private boolean hasServedReader(int number) {
+    return entries.values().stream()
+        .flatMap(definition -> definition.getGenerationsList().stream())
+        .filter(reader -> Definitions.runs(reader) && !Definitions.isUnbuilt(reader))
+        .flatMap(reader -> reader.getInputsList().stream())
+        .anyMatch(input -> input.getGeneration() == number);
   }
 
   /** Has generations removed: those that run and of which something is true. */

@@ -151,6 +151,7 @@ final class DefinitionRules {
                 generation ->
                     generation.getState() == GenerationState.KEPT
                         || generation.getState() == GenerationState.SERVING)
+            .filter(generation -> !Definitions.isUnbuilt(generation))
             .findFirst()
             .orElseThrow(
                 () ->
@@ -174,7 +175,7 @@ final class DefinitionRules {
               + " is frozen and cannot run again; apply its definition again to build a new one");
     }
     DefinitionDraft draft = new DefinitionDraft(state.definitions(), nowMs, command.getKeepMs());
-    draft.giveUp(key, generation -> generation.getState() == GenerationState.BUILDING);
+    draft.abandonBuild(key);
     draft.point(key, number);
     build(state.definitions(), draft, Map.of(), other -> false);
     return changes(state, draft);
@@ -247,7 +248,10 @@ final class DefinitionRules {
 
   static Changes serve(ControlPlaneState state, ServeGenerationCommand command, long nowMs) {
     Optional<Definitions.Owned> found =
-        state.definitions().generation(command.getGeneration()).filter(g -> mayServe(state, g));
+        state
+            .definitions()
+            .generation(command.getGeneration())
+            .filter(g -> mayServe(state, g, command));
     if (found.isEmpty()) {
       return Changes.NONE;
     }
@@ -282,29 +286,18 @@ final class DefinitionRules {
   }
 
   /** Whether a generation is wanted, or serves until that one is built, and can be read. */
-  private static boolean mayServe(ControlPlaneState state, Definitions.Owned owned) {
+  private static boolean mayServe(
+      ControlPlaneState state, Definitions.Owned owned, ServeGenerationCommand command) {
     if (owned.generation().getFrozen()) {
       return false;
     }
     return switch (owned.generation().getState()) {
-      case BUILDING -> unbuiltInputs(state.definitions(), owned.generation()).isEmpty();
+      case BUILDING ->
+          UnbuiltInputs.awaited(state.definitions(), owned, command.getLoadedInputsList())
+              .isEmpty();
       case SERVING -> true;
       case KEPT, REMOVING, GENERATION_STATE_UNSPECIFIED, UNRECOGNIZED -> false;
     };
-  }
-
-  /**
-   * What a generation reads from that is not built yet: readers must not be led to a part of it.
-   */
-  static List<GenerationInput> unbuiltInputs(Definitions definitions, Generation generation) {
-    return generation.getInputsList().stream()
-        .filter(
-            input ->
-                definitions
-                    .generation(input.getGeneration())
-                    .filter(from -> from.generation().getState() == GenerationState.BUILDING)
-                    .isPresent())
-        .toList();
   }
 
   static Changes retire(ControlPlaneState state, RetireGenerationCommand command, long nowMs) {

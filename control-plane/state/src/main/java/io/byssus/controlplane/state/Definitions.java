@@ -148,6 +148,17 @@ public final class Definitions {
                     || first.getState() == GenerationState.SERVING);
   }
 
+  /**
+   * Whether a generation has not been built. A KEPT one can be unbuilt if a reader served early; it
+   * then never serves.
+   */
+  static boolean isUnbuilt(Generation generation) {
+    return generation.getState() == GenerationState.BUILDING
+        || (generation.getState() == GenerationState.KEPT
+            && generation.hasTypes()
+            && generation.getServedMs() == 0);
+  }
+
   /** Whether a generation runs, and so reads from its inputs. */
   static boolean runs(Generation generation) {
     return generation.getState() != GenerationState.REMOVING;

@@ -1,5 +1,6 @@
 package io.byssus.controlplane.state;
 
+import io.byssus.model.Formats;
 import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.proto.definitions.v1.GenerationInput;
 import io.byssus.proto.definitions.v1.GenerationState;
@@ -77,7 +78,12 @@ public final class GenerationPlanner {
               !generation.getFrozen()
                   && reports.ready(number)
                   && obstacles(state, definition, generation, reports).isEmpty(),
-              command.setServeGeneration(serve(number, reports.namespaces(number))));
+              command.setServeGeneration(
+                  serve(number, reports.namespaces(number))
+                      .addAllLoadedInputs(
+                          state.format() >= Formats.TYPES
+                              ? reports.loadedInputs(number)
+                              : List.of())));
       case SERVING -> {
         Map<String, String> more = unserved(state, definition, generation, reports);
         yield when(
@@ -109,12 +115,11 @@ public final class GenerationPlanner {
     return due ? Optional.of(command.build()) : Optional.empty();
   }
 
-  private ServeGenerationCommand serve(int number, Map<String, String> namespaces) {
+  private ServeGenerationCommand.Builder serve(int number, Map<String, String> namespaces) {
     return ServeGenerationCommand.newBuilder()
         .setGeneration(number)
         .putAllNamespaces(namespaces)
-        .setKeepMs(keep.toMillis())
-        .build();
+        .setKeepMs(keep.toMillis());
   }
 
   /** The namespaces that came after their generation began to serve, and whose names are free. */
@@ -172,7 +177,12 @@ public final class GenerationPlanner {
       return List.of();
     }
     List<String> obstacles = new ArrayList<>();
-    for (GenerationInput input : DefinitionRules.unbuiltInputs(state.definitions(), generation)) {
+    var owned = new Definitions.Owned(definition, generation);
+    List<GenerationInput> awaited =
+        waits
+            ? UnbuiltInputs.awaited(state.definitions(), owned, reports.loadedInputs(number))
+            : List.of();
+    for (GenerationInput input : awaited) {
       obstacles.add(
           "waiting for generation "
               + input.getGeneration()

@@ -65,6 +65,14 @@ public final class GenerationReports {
     return namespaces;
   }
 
+  /** The inputs from which a generation has loaded everything that it reads. */
+  List<Integer> loadedInputs(int generation) {
+    return all(generation).stream()
+        .flatMap(report -> report.getLoadedInputsList().stream())
+        .distinct()
+        .toList();
+  }
+
   /** How many records lie before a generation, as far as is known. */
   long lag(int generation) {
     return sum(generation, PartStatus::getLagRecords);

@@ -9,6 +9,7 @@ import io.byssus.bench.engine.Running;
 import io.byssus.bench.engine.Target;
 import io.byssus.bench.stage.FirstSnapshotRun;
 import io.byssus.bench.stage.FirstSnapshotRun.Figures;
+import io.byssus.bench.stage.LargeSchemaRun;
 import io.byssus.bench.stage.Once;
 import io.byssus.bench.stage.Stage;
 import java.io.File;
@@ -19,7 +20,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
-/** What the first snapshot of a large table costs an application. The cases share one snapshot. */
+/**
+ * First snapshots: what that of a large table costs an application, in cases that share one
+ * snapshot, and how long a view waits for that of a large schema.
+ */
 final class CaptureSnapshots {
   private static final Conduct ONCE = new Conduct(0, Integer.MAX_VALUE, 1, true);
   private static final int BASELINE_TURNS = 10;
@@ -65,6 +69,17 @@ final class CaptureSnapshots {
             List.of(
                 new Ceiling(
                     new Contender("another release", cases::otherRelease), Target.atLeast(0.7))),
+            ONCE),
+        new BenchCase(
+            "large-schema",
+            String.format(
+                Locale.ROOT,
+                "time from applying a source with %,d small MariaDB tables until its first view is"
+                    + " readable",
+                LargeSchemaRun.TABLES),
+            "s",
+            new Contender("the first view", () -> length -> LargeSchemaRun.measure(stage)),
+            List.of(new Ceiling(new Contender("a minute", () -> length -> 60), Target.atMost(1))),
             ONCE));
   }
 

@@ -38,7 +38,7 @@ final class Bank implements AutoCloseable {
   private final Connection connection;
   private final Runnable stop;
   private final List<String> positionQueries;
-  private final String settings;
+  final String settings;
 
   private Bank(
       String name,

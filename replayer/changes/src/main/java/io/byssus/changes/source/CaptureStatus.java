@@ -40,7 +40,8 @@ final class CaptureStatus {
 
   static final String SUSPECT = "suspect: may be out of date until a new snapshot completes";
 
-  private static final String STARTING = "starting";
+  private static final String STARTING =
+      "starting: checking the database and reading its tables' definitions";
 
   static final String NO_TABLES =
       "the change source captures no table; fix the errors of its tables if there are any, or check"
@@ -61,6 +62,7 @@ final class CaptureStatus {
   private volatile List<String> streamWarnings = List.of();
   private volatile List<SkippedChanges> skipped = List.of();
   private volatile String progress = STARTING;
+  private volatile int unloaded;
   private volatile boolean complete;
   private volatile String stall = "";
   private volatile Map<Integer, ConnectionCheck> connection = Map.of();
@@ -190,6 +192,15 @@ final class CaptureStatus {
     progress = now;
   }
 
+  void creatingTopics(int done, int all) {
+    progress = "creating the tables' topics: %d of %d".formatted(done, all);
+  }
+
+  /** Sets how many tables the first snapshot has not finished. */
+  void loading(int tables) {
+    unloaded = tables;
+  }
+
   /** Every row that the first snapshot found is committed, and its ends are. */
   void complete() {
     complete = true;
@@ -265,7 +276,8 @@ final class CaptureStatus {
             .setError(error)
             .setRecords(records.sum())
             .setLagMs(recent ? lagMillis : 0)
-            .setProgress(progress);
+            .setProgress(
+                unloaded > 1 ? progress + "; " + unloaded + " tables left to copy" : progress);
     if (!error.isEmpty()) {
       capture.setReason(Reason.CAPTURE_STALLED);
     } else if (progress.equals(STARTING) && capture.getRecords() == 0) {

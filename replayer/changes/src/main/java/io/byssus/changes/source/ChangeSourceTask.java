@@ -18,6 +18,7 @@ import io.byssus.runtime.FaultPoint;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.Probe;
 import io.byssus.tables.TableName;
 import io.debezium.DebeziumException;
 import java.time.Clock;
@@ -243,9 +244,9 @@ public final class ChangeSourceTask extends SourceTask {
       stuck &= snapshots.isWaiting() && TopicRecords.changes(records) == 0;
       copies.poll(taken, at(position), records);
       cuts.end(taken, copies.missingTables(), records);
-      responder
-          .poll(probes.poll(cuts::request), taken)
-          .forEach(one -> out.respond(one, at(position), records));
+      List<Probe> arrived = probes.poll(cuts::request);
+      arrived.forEach(probe -> probe.tables().forEach(one -> due.order().prefer(one.name())));
+      responder.poll(arrived, taken).forEach(one -> out.respond(one, at(position), records));
       guard.save(out, records);
     }
     withheld.save(records);

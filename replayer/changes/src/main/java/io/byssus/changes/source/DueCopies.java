@@ -8,7 +8,6 @@ import io.byssus.tables.StaleColumns;
 import io.byssus.tables.TableName;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -24,7 +23,7 @@ import java.util.stream.Stream;
 /**
  * The requests for snapshots that are not carried out yet. They are served in order, except that a
  * table which has to wait does not hold up the others, and that cascades and the copies after
- * migrations take turns with copies of whole tables. Not thread-safe.
+ * migrations take turns with copies of whole tables; see also {@link CopyOrder}. Not thread-safe.
  */
 final class DueCopies {
   /**
@@ -86,9 +85,7 @@ final class DueCopies {
   private final Set<TableName> recurring = new HashSet<>();
   private final Set<TableName> waiting = new HashSet<>();
 
-  /** The tables whose copy has yielded to another whole table, the earliest first. */
-  private final List<TableName> yielded = new ArrayList<>();
-
+  private final CopyOrder order;
   private final CopyProgress progress;
 
   /** The partition keys of unfinished cascades, including those of {@link #unread}. */
@@ -107,6 +104,11 @@ final class DueCopies {
   DueCopies(LongSupplier nanos, CopyProgress progress) {
     this.nanos = nanos;
     this.progress = progress;
+    order = new CopyOrder(progress);
+  }
+
+  CopyOrder order() {
+    return order;
   }
 
   CopyProgress progress() {
@@ -237,12 +239,7 @@ final class DueCopies {
 
   /** Returns the next request that need not wait. */
   Optional<Due> next() {
-    return nextUrgent()
-        .or(
-            () ->
-                due.stream()
-                    .filter(this::isReady)
-                    .min(Comparator.comparingInt(d -> yielded.indexOf(d.table))));
+    return nextUrgent().or(() -> due.stream().filter(this::isReady).min(order.ranking()));
   }
 
   private Optional<Due> nextUrgent() {
@@ -282,10 +279,11 @@ final class DueCopies {
                         && isReady(d)
                         && (isMigrating(started) || isMigrating(d.table)));
     if (shares) {
-      yielded.remove(started);
-      yielded.add(started);
+      order.yielded(started);
     }
-    return shares || nextUrgent().isPresent();
+    return shares
+        || nextUrgent().isPresent()
+        || due.stream().anyMatch(d -> order.preempts(d, started) && isReady(d));
   }
 
   private boolean isMigrating(TableName table) {
@@ -370,7 +368,7 @@ final class DueCopies {
     retries.remove(first.table);
     if (first.isWholeTable()) {
       progress.discard(first.table);
-      yielded.remove(first.table);
+      order.done(first.table);
       urgent = highest;
     } else if (first.cascade()) {
       satisfied.forEach(d -> waitingKeys.remove(d.table, d.request.partitionKeys().size()));

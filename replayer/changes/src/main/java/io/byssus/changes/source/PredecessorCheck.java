@@ -72,6 +72,10 @@ final class PredecessorCheck implements AutoCloseable {
     building = state == GenerationState.BUILDING;
   }
 
+  boolean isBuilding() {
+    return building;
+  }
+
   /** Whether the generation may serve. */
   boolean hasPassed() {
     return passed || !building;

@@ -134,6 +134,10 @@ public final class SourceRun implements GenerationRun {
     } else if (!now.error().isEmpty()) {
       report.addParts(PartStates.failing("connector", Role.MAIN, now.reason(), now.error()));
     }
+    if (report.getPartsCount() == 0 && !now.running() && predecessor.isBuilding()) {
+      report.addParts(
+          PartStates.running("connector", Role.NOTICE).setProgress("starting in Kafka Connect"));
+    }
     predecessor.part().ifPresent(report::addParts);
     slot.ifPresent(monitor -> report.mergeFrom(monitor.report()));
     return report.build();

@@ -14,7 +14,6 @@ import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.StaleColumns;
 import io.byssus.tables.TableName;
 import java.io.IOException;
-import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -105,10 +104,10 @@ final class TableCopies implements AutoCloseable {
    * Requests the first snapshot of a stream's tables. Their topics are created first, because a
    * sink is ready when every topic has the end of a snapshot.
    */
-  void load(Collection<TableName> tables, Position position, List<SourceRecord> records) {
+  void load(List<TableName> tables, Position position, List<SourceRecord> records) {
     progress.loading(true);
+    topics.create(tables, done -> status.creatingTopics(done, tables.size()));
     for (TableName table : tables) {
-      topics.topic(table);
       loading.add(table);
       if (due.need(table, StaleColumns.ALL, false)) {
         out.request(table, RequestReader.OWN, position, records);
@@ -194,6 +193,7 @@ final class TableCopies implements AutoCloseable {
    */
   void open(Position position, List<SourceRecord> records) {
     following = true;
+    status.loading(loading.size());
     if (loading.isEmpty() && progress.isLoading()) {
       progress.loading(false);
       status.progress(CaptureStatus.FOLLOWING);

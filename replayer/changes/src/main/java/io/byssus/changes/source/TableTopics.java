@@ -1,6 +1,8 @@
 package io.byssus.changes.source;
 
+import com.google.common.collect.Lists;
 import io.byssus.runtime.Await;
+import io.byssus.runtime.kafka.TopicSpec;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.TableName;
@@ -12,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InterruptException;
@@ -37,6 +40,9 @@ class TableTopics implements AutoCloseable {
 
   private static final Map<String, String> SHORT_LIVED =
       Map.of("retention.ms", "3600000", "segment.ms", "3600000");
+
+  /** The partitions that one request creates. Brokers must host them within a timeout. */
+  private static final int BATCH_PARTITIONS = 250;
 
   private static final Duration RETRY_TIMEOUT = Duration.ofMinutes(2);
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
@@ -128,16 +134,32 @@ class TableTopics implements AutoCloseable {
 
   /** The topic of a table, which takes records. */
   String topic(TableName table) {
-    String known = created.get(table);
-    if (known == null) {
-      known = names.topic(table);
-      kafka.create(known, partitions, SETTINGS);
-      created.put(table, known);
-      if (tables != null) {
-        tables.add(table);
-      }
+    if (!created.containsKey(table)) {
+      create(List.of(table), count -> {});
     }
-    return known;
+    return created.get(table);
+  }
+
+  /**
+   * Creates the missing topics of some tables, in batches.
+   *
+   * @param progress receives the number of finished tables before each batch
+   */
+  void create(List<TableName> wanted, IntConsumer progress) {
+    int done = 0;
+    for (List<TableName> batch :
+        Lists.partition(wanted, Math.max(1, BATCH_PARTITIONS / partitions))) {
+      progress.accept(done);
+      kafka.create(
+          batch.stream()
+              .map(one -> new TopicSpec(names.topic(one), partitions, SETTINGS))
+              .toList());
+      batch.forEach(table -> created.put(table, names.topic(table)));
+      if (tables != null) {
+        tables.addAll(batch);
+      }
+      done += batch.size();
+    }
   }
 
   /** The end of each partition of a table's topic: the offset that its next record gets. */

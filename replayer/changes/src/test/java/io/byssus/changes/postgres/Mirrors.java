@@ -181,7 +181,7 @@ final class Mirrors implements AutoCloseable {
 
   /** What the task is doing. */
   String progress() {
-    return capture.parts().get(0).getProgress();
+    return capture.parts().get(0).getProgress().replaceFirst("; .*", "");
   }
 
   /** The number of completed snapshots of a table. */

@@ -35,6 +35,34 @@ class DueCopiesTest {
   }
 
   @Test
+  void aPreferredTableInterruptsTheFirstSnapshotOfAnother() {
+    progress.loading(true);
+    Due large = request(A);
+    Due needed = request(B);
+    due.start(large);
+    nanos += DueCopies.TURN.toNanos();
+    assertFalse(due.endTurn());
+    due.order().prefer(B);
+    assertTrue(due.endTurn());
+    assertEquals(Optional.of(needed), due.next());
+    List<Due> satisfied = due.start(needed);
+    nanos += DueCopies.TURN.toNanos();
+    assertFalse(due.endTurn());
+    assertEquals(0, due.done(satisfied));
+    assertEquals(Optional.of(large), due.next());
+  }
+
+  @Test
+  void noTableIsPreferredAfterTheFirstSnapshot() {
+    progress.loading(true);
+    due.order().prefer(B);
+    progress.loading(false);
+    Due first = request(A);
+    request(B);
+    assertEquals(Optional.of(first), due.next());
+  }
+
+  @Test
   void aFailingTableIsOvertakenAndStaysDueForTheNextTask() {
     Due failing = request(A);
     Due other = request(B);

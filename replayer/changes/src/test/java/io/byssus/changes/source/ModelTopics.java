@@ -4,6 +4,7 @@ import io.byssus.tables.TableName;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 
 /** The topics of {@link CopyModel}: one table with one partition. */
@@ -41,6 +42,9 @@ final class ModelTopics extends TableTopics {
   String positions() {
     return "positions";
   }
+
+  @Override
+  void create(List<TableName> wanted, IntConsumer progress) {}
 
   @Override
   String topic(TableName table) {

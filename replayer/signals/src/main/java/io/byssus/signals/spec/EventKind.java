@@ -1,6 +1,5 @@
 package io.byssus.signals.spec;
 
-import java.util.OptionalInt;
 import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.Endpoints;
@@ -11,6 +10,7 @@ import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.TableInput;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 
 /** What the kinds of definitions that read events have in common. */
@@ -20,13 +20,13 @@ abstract class EventKind<T extends EventSpec> implements DefinitionKind<T> {
     return spec.needs(name);
   }
 
-    @Override
-    public OptionalInt partitions(T spec) {
-      return OptionalInt.of(spec.partitions());
-    }
+  @Override
+  public OptionalInt partitions(T spec) {
+    return OptionalInt.of(spec.partitions());
+  }
 
-    @Override
-    public List<Alert> alerts() {
+  @Override
+  public List<Alert> alerts() {
     return List.of(Alert.LAG, Alert.SILENCE, Alert.DEAD_LETTERS);
   }
 

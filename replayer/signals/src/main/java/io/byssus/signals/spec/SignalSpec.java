@@ -1,7 +1,7 @@
 package io.byssus.signals.spec;
 
-import io.byssus.definitions.Partitions;
 import io.byssus.definitions.DefinitionKind;
+import io.byssus.definitions.Partitions;
 import io.byssus.expressions.CelExpression;
 import io.byssus.runtime.config.Section;
 import java.time.Duration;
@@ -63,9 +63,10 @@ public record SignalSpec(
   }
 
   static int partitions(Section spec) {
-    return Partitions.read(spec, 
-            "the number of Kafka partitions over which users are distributed; if you change it, all"
-                + " results are computed again");
+    return Partitions.read(
+        spec,
+        "the number of Kafka partitions over which users are distributed; if you change it, all"
+            + " results are computed again");
   }
 
   private static final class Kind extends EventKind<SignalSpec> {
@@ -97,7 +98,7 @@ public record SignalSpec(
               spec.integer("keepLast", 1, MOST_KEPT)
                   .about("how many of each user's newest signals are kept; by default all")
                   .orElse(0),
-              partitions(spec));
+              SignalSpec.partitions(spec));
       if (join.isPresent() && signal.count() > 0) {
         spec.problem(
             "keepLast",

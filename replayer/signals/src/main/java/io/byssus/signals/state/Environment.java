@@ -22,7 +22,10 @@ public interface Environment {
     return false;
   }
 
-  /** Creates the topic for dead letters if it is missing. Call it before each; only the first blocks. */
+  /**
+   * Creates the topic for dead letters if it is missing. Call it before each; only the first
+   * blocks.
+   */
   default void prepareDeadLetters(String topic) {}
 
   /** Makes {@link #forgottenMs} current. Call it before each record; it rarely blocks. */

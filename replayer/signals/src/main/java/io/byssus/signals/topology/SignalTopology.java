@@ -162,7 +162,8 @@ public final class SignalTopology {
     }
     // Two sinks, for the reason given in read().
     Optional.ofNullable(events).ifPresent(stream -> send(stream, "results", plan, environment));
-    Optional.ofNullable(tables).ifPresent(stream -> send(stream, "table-results", plan, environment));
+    Optional.ofNullable(tables)
+        .ifPresent(stream -> send(stream, "table-results", plan, environment));
   }
 
   /** The records of a source, or the real changes of its rows if its mode needs them. */
@@ -227,7 +228,8 @@ public final class SignalTopology {
     if (events != null && tracked != null) {
       // Merged, the streams would share a task. Its stores would then have the partitions of a
       // source topic, and Kafka Streams would fail once partitions are added to that topic.
-      onward(tracked, "dead-results", plan, environment).to(BY_USER, Produced.with(BYTES, BYTES).withName("claims"));
+      onward(tracked, "dead-results", plan, environment)
+          .to(BY_USER, Produced.with(BYTES, BYTES).withName("claims"));
     }
     return events == null ? tracked : events;
   }
@@ -238,8 +240,13 @@ public final class SignalTopology {
   }
 
   /** Sends the dead letters of a stream to a sink with a name, and returns the other records. */
-  private static KStream<byte[], byte[]> onward(KStream<byte[], Outgoing> stream, String sink, SignalPlan plan, Environment environment) {
-    send(stream.filter((key, value) -> !value.topic().equals(KeepStep.ONWARD)), sink, plan, environment);
+  private static KStream<byte[], byte[]> onward(
+      KStream<byte[], Outgoing> stream, String sink, SignalPlan plan, Environment environment) {
+    send(
+        stream.filter((key, value) -> !value.topic().equals(KeepStep.ONWARD)),
+        sink,
+        plan,
+        environment);
     return stream
         .filter((key, value) -> value.topic().equals(KeepStep.ONWARD))
         .mapValues(Outgoing::value);
@@ -295,15 +302,16 @@ public final class SignalTopology {
             .withTimestampExtractor(new RecordTime(Set.copyOf(plan.histories().values()))));
   }
 
-  private static void send(KStream<byte[], Outgoing> outgoing, String name, SignalPlan plan, Environment environment) {
+  private static void send(
+      KStream<byte[], Outgoing> outgoing, String name, SignalPlan plan, Environment environment) {
     outgoing.to(
         (key, value, context) -> {
-  if (value.topic().equals(plan.deadLetters())) {
-    // The producer would let the broker create the topic, with the broker's settings.
-    environment.prepareDeadLetters(value.topic());
-  }
-  return value.topic();
-},
+          if (value.topic().equals(plan.deadLetters())) {
+            // The producer would let the broker create the topic, with the broker's settings.
+            environment.prepareDeadLetters(value.topic());
+          }
+          return value.topic();
+        },
         Produced.with(BYTES, Outgoing.SERDE)
             .withStreamPartitioner(Outgoing.BY_USER)
             .withName(name));

@@ -1,13 +1,11 @@
 package io.byssus.views.run;
 
-import java.util.ArrayList;
 import io.byssus.client.views.DocumentFunction;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.replayer.OffsetBackup;
 import io.byssus.replayer.PluginClasses;
-import io.byssus.replayer.streams.StreamsSettings;
 import io.byssus.runtime.kafka.TopicSpec;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.sinks.ResultTopics;
@@ -21,6 +19,7 @@ import io.byssus.views.pipeline.ViewPlan;
 import io.byssus.views.spec.ViewSource;
 import io.byssus.views.spec.ViewSpec;
 import io.byssus.views.spec.ViewTable;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -173,7 +173,7 @@ public final class ViewRun implements GenerationRun {
     types.addTo(report);
     tasks.ifPresent(
         running -> {
-          report.addAllParts(running.parts());
+          report.addAllParts(running.parts()).addAllLoadedInputs(running.loadedInputs());
           running.report(documents);
         });
     problems.report(documents);
@@ -327,6 +327,8 @@ public final class ViewRun implements GenerationRun {
           }
           clock = Optional.of(new TopicClock(topics, context.kafka(), CLOCK, way));
         }
+      } else if (!isServed()) {
+        running.requestTables(topics);
       }
       if (clock.isPresent() && step(clock.get()) && notified && !said && !isServed()) {
         ResultTopics.endBeginning(context.kafka(), results);

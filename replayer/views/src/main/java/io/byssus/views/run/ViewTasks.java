@@ -18,6 +18,7 @@ import io.byssus.sinks.tracking.TrackerRun;
 import io.byssus.tables.SourceDatabases;
 import io.byssus.tables.SourceWeights;
 import io.byssus.tables.TableInput;
+import io.byssus.tables.TableName;
 import io.byssus.tables.ViewNames;
 import io.byssus.views.pipeline.Affected;
 import io.byssus.views.pipeline.CachingRowStore;
@@ -34,6 +35,7 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.LongAdder;
@@ -62,6 +64,7 @@ final class ViewTasks implements AutoCloseable {
 
   private final Map<ViewSource, TrackerRun> copiers = new LinkedHashMap<>();
   private final Map<ViewSource, SinkFeed> indexers = new LinkedHashMap<>();
+  private final List<CapturedLoad> loads = new ArrayList<>();
   private final List<LongSupplier> deadLetters = new ArrayList<>();
   private final LongAdder documents = new LongAdder();
   private final Optional<PageTarget> pages;
@@ -155,6 +158,9 @@ final class ViewTasks implements AutoCloseable {
       } else {
         indexers.put(source, startFeed(source, target, context));
       }
+      if (!source.isDerived()) {
+        loads.add(new CapturedLoad(source, indexers.get(source)));
+      }
     }
     List<DocumentBuilder> builders =
         templates.stream().map(template -> new DocumentBuilder(plan, store, template)).toList();
@@ -247,6 +253,19 @@ final class ViewTasks implements AutoCloseable {
     return indexers.values().stream().allMatch(SinkFeed::ready);
   }
 
+  /** Has the sources copy the tables that are not mirrored yet before their other tables. */
+  void requestTables(Topics topics) {
+    loads.forEach(load -> load.request(topics, sender.producer()));
+  }
+
+  /** The generations of the change sources whose tables are all mirrored. */
+  List<Integer> loadedInputs() {
+    return loads.stream()
+        .filter(load -> load.missing().isEmpty())
+        .map(CapturedLoad::generation)
+        .toList();
+  }
+
   /** Sets the action that runs when {@link #mirrored} may have become true. It must not block. */
   void onMirrored(Runnable action) {
     indexers.values().forEach(indexer -> indexer.onReady(action));
@@ -309,10 +328,11 @@ final class ViewTasks implements AutoCloseable {
     if (!building.getAsBoolean()) {
       documents.addAllWarnings(holds);
     } else if (documents.getProgress().isEmpty()) {
-      documents.setProgress(String.join("; ", holds));
+      documents.setProgress(holds.isEmpty() ? loadProgress() : String.join("; ", holds));
     }
     String problems =
-        Stream.concat(workers.stream().map(ViewWorker::problem), pages.stream().map(PageTarget::problem))
+        Stream.concat(
+                workers.stream().map(ViewWorker::problem), pages.stream().map(PageTarget::problem))
             .filter(problem -> !problem.isEmpty())
             .distinct()
             .collect(Collectors.joining("; "));
@@ -330,6 +350,15 @@ final class ViewTasks implements AutoCloseable {
     if (!plan.problem().isEmpty()) {
       documents.addWarnings(plan.problem());
     }
+  }
+
+  private String loadProgress() {
+    String missing =
+        loads.stream()
+            .flatMap(load -> load.missing().stream())
+            .map(TableName::toString)
+            .collect(Collectors.joining(", "));
+    return missing.isEmpty() ? "" : "first load, which needs the snapshot of " + missing;
   }
 
   @Override

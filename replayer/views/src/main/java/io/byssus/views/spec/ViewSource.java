@@ -34,7 +34,8 @@ public record ViewSource(
     int generation,
     Set<TableName> tables,
     boolean expires,
-    String indexers, boolean paged) {
+    String indexers,
+    boolean paged) {
   public ViewSource {
     tables = Set.copyOf(tables);
   }

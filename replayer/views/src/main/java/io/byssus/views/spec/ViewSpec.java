@@ -1,12 +1,11 @@
 package io.byssus.views.spec;
 
-import java.util.OptionalInt;
-import io.byssus.definitions.Partitions;
 import io.byssus.definitions.ClassName;
 import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.Endpoints;
 import io.byssus.definitions.Needs;
+import io.byssus.definitions.Partitions;
 import io.byssus.model.Alert;
 import io.byssus.proto.definitions.v1.Endpoint;
 import io.byssus.runtime.config.Section;
@@ -20,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -155,9 +155,10 @@ public record ViewSpec(
           joins,
           document,
           function,
-          Partitions.read(spec, 
-                  "the number of Kafka partitions over which the documents are distributed; if you"
-                      + " change it, all documents are computed again"),
+          Partitions.read(
+              spec,
+              "the number of Kafka partitions over which the documents are distributed; if you"
+                  + " change it, all documents are computed again"),
           ViewIndex.readAll(
               spec,
               field ->

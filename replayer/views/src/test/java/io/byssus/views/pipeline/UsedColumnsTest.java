@@ -53,7 +53,8 @@ final class UsedColumnsTest {
       String expression, String orders, String users, String items) {
     ViewSpec spec = Definitions.readStored(VIEW.formatted(expression), ViewSpec.KIND);
     var source =
-        new ViewSource(new ViewNames("c", "v", 1), spec.root().input(), 1, Set.of(), false, "", false);
+        new ViewSource(
+            new ViewNames("c", "v", 1), spec.root().input(), 1, Set.of(), false, "", false);
     assertEquals(
         Map.of(
             new TableName("d", "orders"),
