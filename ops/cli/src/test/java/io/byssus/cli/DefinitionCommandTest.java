@@ -296,6 +296,17 @@ class DefinitionCommandTest {
   }
 
   @Test
+  void aKeptPartitionIsDescribedAndIsNoDifference() throws IOException {
+    Files.writeString(shop, SHOP + "  partitions: 1\n");
+    run(0, "apply -f " + shop);
+    run(0, "describe ChangeSource shop");
+    assertTrue(command.text().contains("\npartitions: 1\n"), command.text());
+    Files.writeString(shop, SHOP.replace("shop.orders", "shop.items"));
+    run(1, "diff -f " + shop);
+    assertTrue(command.text().contains("\n   partitions: 1"), command.text());
+  }
+
+  @Test
   void aDifferenceIsShownLineByLine() throws IOException {
     run(1, "diff -f " + shop);
     assertTrue(command.text().startsWith("--- /dev/null\n+++ ChangeSource shop, " + shop));

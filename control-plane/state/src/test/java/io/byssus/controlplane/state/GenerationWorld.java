@@ -3,7 +3,6 @@ package io.byssus.controlplane.state;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.Formats;
 import io.byssus.proto.definitions.v1.Generation;
-import io.byssus.proto.definitions.v1.GenerationInput;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.internal.v1.ConnectionCheck;
@@ -179,7 +178,7 @@ final class GenerationWorld {
       check(fair || isFull(), command + " is refused: " + rejected.reason());
     }
     for (StoredDefinition definition : live.state().definitions().all()) {
-      checkStates(definition);
+      GenerationInvariants.checkStates(definition);
       for (Generation generation : definition.getGenerationsList()) {
         check(before, DefinitionKey.of(definition), generation);
       }
@@ -198,14 +197,6 @@ final class GenerationWorld {
         .anyMatch(d -> d.getGenerationsCount() == DefinitionDraft.MAX_GENERATIONS);
   }
 
-  private void checkStates(StoredDefinition definition) {
-    for (GenerationState state : List.of(GenerationState.BUILDING, GenerationState.SERVING)) {
-      long count =
-          definition.getGenerationsList().stream().filter(g -> g.getState() == state).count();
-      check(count <= 1, "several are " + state + ": " + definition);
-    }
-  }
-
   private void check(ControlPlaneState before, DefinitionKey key, Generation generation) {
     int number = generation.getNumber();
     boolean isNew = before.definitions().generation(number).isEmpty();
@@ -214,22 +205,19 @@ final class GenerationWorld {
       return;
     }
     boolean serves = generation.getState() == GenerationState.SERVING;
+    check(!serves || generation.getServedMs() > 0, number + " serves and was never built");
     check(!serves || caughtUp.contains(number), number + " serves and was never caught up");
     check(
         !serves || generation.getNamespacesCount() == 0 || serving(key).equals(Optional.of(number)),
         "the name of " + key + " does not lead to " + number);
-    for (GenerationInput input : generation.getInputsList()) {
-      Optional<Generation> from =
-          live.state()
-              .definitions()
-              .generation(input.getGeneration())
-              .map(Definitions.Owned::generation)
-              .filter(Definitions::runs);
-      check(from.isPresent(), number + " runs, and what it reads from does not");
-      check(
-          !serves || from.get().getState() != GenerationState.BUILDING,
-          number + " serves, and what it reads from is being built");
-    }
+    GenerationInvariants.checkInputs(
+        live.state().definitions(), generation, servesEarly(generation));
+  }
+
+  /** Every other reader of the source needs only a part of it, as a view does. */
+  private static boolean servesEarly(Generation generation) {
+    return generation.getNumber() % 2 == 0
+        && generation.getInputsList().stream().map(DefinitionKey::of).anyMatch(SOURCE::equals);
   }
 
   private static void check(boolean holds, String problem) {
@@ -307,6 +295,9 @@ final class GenerationWorld {
               .putNamespaces(definition.getName(), namespace(number))
               .addParts(
                   PartStatus.newBuilder().setLagRecords(events - offsets.getOrDefault(number, 0)));
+          if (servesEarly(generation) && report.getReady()) {
+            report.addLoadedInputs(generation.getInputs(0).getGeneration());
+          }
         } else {
           report.setRemoved(!left.contains(number));
         }

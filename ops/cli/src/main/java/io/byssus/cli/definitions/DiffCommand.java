@@ -11,9 +11,12 @@ import io.byssus.client.definitions.AppliedDefinition;
 import io.byssus.client.definitions.DefinitionChange;
 import io.byssus.client.definitions.DefinitionDescription;
 import io.byssus.client.definitions.GenerationDescription;
+import io.byssus.definitions.Partitions;
 import io.byssus.runtime.config.YamlDocument;
+import io.byssus.runtime.config.YamlGroup;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -57,18 +60,32 @@ public final class DiffCommand extends Subcommand {
 
   private void print(DefinitionDescription definition, YamlDocument document) {
     String name = definition.kind() + " " + definition.name();
+    String stored = definition.current().map(GenerationDescription::yaml).orElse("");
     List<String> lines =
         TextDiff.of(
             definition
                 .current()
                 .map(generation -> name + ", generation " + generation.number())
                 .orElse("/dev/null"),
-            definition.current().map(GenerationDescription::yaml).orElse(""),
+            stored,
             name + ", " + files.file(document.line()),
-            document.text());
+            withKeptPartitions(document.text(), stored));
     if (lines.isEmpty()) {
       streams.out().println(name + " is unchanged, but would be rebuilt from a changed input");
     }
     lines.forEach(streams.out()::println);
+  }
+
+  /** A definition with one partition keeps it if the file omits the setting. */
+  private static String withKeptPartitions(String file, String stored) {
+    Set<String> key = Set.of(Partitions.KEY);
+    boolean hasOne =
+        YamlGroup.find(stored, "spec")
+            .filter(spec -> spec.settings(key).containsValue("1"))
+            .isPresent();
+    return YamlGroup.find(file, "spec")
+        .filter(spec -> hasOne && spec.settings(key).isEmpty())
+        .map(spec -> spec.plus(Partitions.KEY, 1))
+        .orElse(file);
   }
 }
