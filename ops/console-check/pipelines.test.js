@@ -175,6 +175,13 @@ test('the nodes of 200 definitions do not overlap, and every edge leads to the r
   assert.equal(pipelines.flatMap(({ edges }) => edges).length, nodes.flatMap(({ inputs }) => inputs).length);
 });
 
+test('a definition that does not read its inputs does not become stale with them', () => {
+  const paused = { ...source(), pause: { sinceMs: '1' } };
+  const reading = (readsInputs) => ({ ...reader('Other', 2, 'shop.a'), properties: { readsInputs } });
+  assert.deepEqual(states(paused, reading(true)), ['Paused', 'Stale']);
+  assert.deepEqual(states(paused, reading(false)), ['Paused', 'Serving']);
+});
+
 test('a chain of eight kinds has an edge for every input, from a captured table to a webhook', () => {
   const kinds = ['Signal', 'Session', 'Segment', 'View', 'Sink', 'View', 'Sink'];
   const chain = [source(), reader('Signal', 2, 'shop.orders')];

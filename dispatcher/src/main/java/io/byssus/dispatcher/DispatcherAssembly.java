@@ -19,6 +19,7 @@ import io.byssus.dispatcher.calls.LeaderCalls;
 import io.byssus.dispatcher.calls.NamespaceResolver;
 import io.byssus.dispatcher.calls.StampClock;
 import io.byssus.dispatcher.definitions.DefinitionService;
+import io.byssus.dispatcher.definitions.KindDescriptions;
 import io.byssus.dispatcher.headers.ClientHeaders;
 import io.byssus.dispatcher.http.HttpConfig;
 import io.byssus.dispatcher.http.HttpEndpoint;
@@ -134,6 +135,7 @@ final class DispatcherAssembly implements NodeRuntime.Assembly {
         "threads", () -> List.of(handOvers, lookups, timer).forEach(ExecutorService::shutdownNow));
     EventLoops loops =
         node.closeAtStop("event loops", new EventLoops("dispatcher-io", EVENT_LOOPS));
+    node.security().allowReplayersToManage(KindDescriptions.managedByReplayers());
     ClusterMapWatcher map = node.watchMap(config.data());
     ReplicaBoard board = new ReplicaBoard(System::nanoTime);
     Gauge.builder("byssus.dispatcher.servers.reporting", board, ReplicaBoard::serversReporting)

@@ -30,7 +30,7 @@ export function Tail({ name, namespace, owner, query }) {
     return follow(recordFeed(name, prefix), '', `byssus kv put ${name} sensor-7/10:00 '{"celsius": 4.5}'${version}`);
   }
   if (owner?.kind === 'View') return follow(documentFeed(owner.name, prefix), '');
-  if (owner?.table && name === (owner.kind === 'Segment' ? `${owner.name}-members` : owner.name)) {
+  if (owner?.tableNamespace === name) {
     return html`<${TableTail} kind=${owner.kind} name=${owner.name} query=${query} />`;
   }
   const inputs = owner?.generations.find((generation) => generation.state === 'SERVING')?.inputs;

@@ -19,7 +19,8 @@ export function DeadLetters({ health: { definition }, query }) {
   if (!may('READ', `${kind}/${name}`)) return html`<${Forbidden} permission="read ${kind}/${name}" />`;
   const id = query.get('letter');
   if (id) return html`<${Letter} definition="${kind}/${name}" id=${id} />`;
-  return html`<${Letters} kind=${kind} name=${name} pageToken=${query.get('page') ?? ''} />`;
+  return html`<${Letters} kind=${kind} name=${name} replays=${definition.properties?.replaysDeadLetters}
+    pageToken=${query.get('page') ?? ''} />`;
 }
 
 /** @param {{definition: string, id: string}} props */
@@ -43,8 +44,8 @@ function Letter({ definition, id }) {
   <//>`;
 }
 
-/** @param {{kind: string, name: string, pageToken: string}} props */
-function Letters({ kind, name, pageToken }) {
+/** @param {{kind: string, name: string, replays?: boolean, pageToken: string}} props */
+function Letters({ kind, name, replays, pageToken }) {
   const sink = `${kind}/${name}`;
   const page = useQuery(
     (signal) =>
@@ -54,13 +55,12 @@ function Letters({ kind, name, pageToken }) {
   );
   const first = () => replaceParameters({ page: '' });
   const run = () =>
-    kind === 'Sink'
+    replays
       ? call('byssus.changes.v1.ChangeService/ReplayDeadLetters', { sink: name })
       : call('byssus.definitions.v1.DefinitionService/RebuildDefinition', { kind, name });
-  const effect =
-    kind === 'Sink'
-      ? 'Byssus writes the current state of the rows and clears the list.'
-      : 'Byssus rebuilds this definition from all its inputs, and then those that read it. The results and this list change when the new generation serves.';
+  const effect = replays
+    ? 'Byssus writes the current state of the rows and clears the list.'
+    : 'Byssus rebuilds this definition from all its inputs, and then those that read it. The results and this list change when the new generation serves.';
   const replay = html`<${ConfirmButton} label="Replay" title="Replay all dead letters of ${name}?"
     run=${run} onDone=${pageToken ? first : page.reload}>
     ${effect} An input that fails again is listed again.

@@ -22,19 +22,28 @@ import { Verifications } from './verifications.js';
 
 const REFRESH_MS = 2000;
 
-/** A tab with `kinds` exists only for those kinds, and one with `needsTable` only for definitions with a table. */
+/**
+ * A tab with `exists` is shown only for the definitions for which it returns a true value.
+ * @type {{id: string, title: string, view: (props: TabProps) => unknown,
+ *     exists?: (definition: byssus.definitions.v1.Definition) => unknown}[]}
+ */
 const TABS = [
   { id: '', title: 'Status', view: Status },
   { id: 'yaml', title: 'YAML', view: Yaml },
   { id: 'generations', title: 'Generations', view: Generations },
-  { id: 'changes', title: 'Live changes', view: Changes, needsTable: true },
+  { id: 'changes', title: 'Live changes', view: Changes, exists: ({ table }) => table },
   {
     id: 'dead-letters',
     title: 'Dead letters',
     view: DeadLetters,
-    kinds: ['Sink', 'View', 'Signal', 'Segment', 'Session', 'Aggregate'],
+    exists: ({ properties }) => properties?.hasDeadLetters,
   },
-  { id: 'verification', title: 'Verification', view: Verifications, kinds: ['Sink', 'View', 'Verification'] },
+  {
+    id: 'verification',
+    title: 'Verification',
+    view: Verifications,
+    exists: ({ properties }) => properties?.verificationMethod || properties?.schedulesVerifications,
+  },
 ];
 
 /** @param {{kind: string, name: string, query: URLSearchParams}} props */
@@ -42,9 +51,7 @@ export function DefinitionPage({ kind, name, query }) {
   const loaded = useQuery((signal) => load(kind, name, signal), [kind, name], REFRESH_MS);
   const { reload } = loaded;
   const health = loaded.data?.health;
-  const tabs = TABS.filter(({ kinds, needsTable }) =>
-    needsTable ? health?.definition.table : !kinds || kinds.includes(kind),
-  ).map((tab) => ({
+  const tabs = TABS.filter(({ exists }) => !exists || (health && exists(health.definition))).map((tab) => ({
     ...tab,
     href: href(['pipelines', kind, name], { tab: tab.id }),
   }));

@@ -217,9 +217,9 @@ export function assess(definitions) {
     const causes =
       traced.get(generation.number) ??
       generation.inputs.flatMap((reference) => {
-        // An input is missing if the caller may not describe it. A verification has no results that become stale.
+        // An input is missing if the caller may not describe it.
         const input = own.get(reference.generation);
-        if (!input || definition.kind === 'Verification') return [];
+        if (!input || definition.properties?.readsInputs === false) return [];
         const direct = input.problems
           .filter(({ state }) => state !== 'Alert')
           .filter(({ table }) => !table || readsTable(definition, reference.name, table));

@@ -16,6 +16,12 @@ const MAX_TABLES = 20;
 const TABLE_FIGURES = 'Rate and lag are the highest among the definitions that read from it.';
 
 /**
+ * The key of the definition that the `source` of an endpoint names.
+ * @param {string} source
+ */
+const sourceKey = (source) => `ChangeSource/${source}`;
+
+/**
  * @param {Health[]} all
  * @returns {Node[]}
  */
@@ -35,7 +41,7 @@ export function nodesOf(all) {
     return node;
   }
   /** @type {(source: string, name: string) => Node} */
-  const table = (source, name) => endpoint(`table/${source}/${name}`, 'Table', name, [`ChangeSource/${source}`]);
+  const table = (source, name) => endpoint(`table/${source}/${name}`, 'Table', name, [sourceKey(source)]);
 
   for (const { definition, problems } of all) {
     for (const { table: name, tone, state, text } of problems) {
@@ -48,17 +54,18 @@ export function nodesOf(all) {
     const { kind, name, reads, writes } = definition;
     const parts = partsOf(generation).filter(({ role }) => role === 'TABLE');
     const inputs = (definition.generations[0]?.inputs ?? []).flatMap((input) => {
-      if (input.kind !== 'ChangeSource') return `${input.kind}/${input.name}`;
+      const key = `${input.kind}/${input.name}`;
+      if (key !== sourceKey(input.name)) return key;
       // A pattern is resolved by the tables for which the definition reports a part.
       const names = [
         ...reads.filter((read) => read.type === 'table').map((read) => read.name),
         ...parts.map(({ part }) => part),
-        ...failingTables.filter((node) => node.inputs[0] === `ChangeSource/${input.name}`).map((node) => node.name),
+        ...failingTables.filter((node) => node.inputs[0] === key).map((node) => node.name),
       ];
       const tables = [...new Set(names)].filter(
         (each) => !each.includes('*') && readsTable(definition, input.name, each),
       );
-      if (tables.length === 0) return `ChangeSource/${input.name}`;
+      if (tables.length === 0) return key;
       return tables.map((each) => {
         const node = table(input.name, each);
         const reading = parts.filter(({ part }) => part === each);

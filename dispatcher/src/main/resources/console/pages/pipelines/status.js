@@ -32,7 +32,7 @@ export function Status({ health, all }) {
     .filter(({ state }) => state === 'SERVING' || state === 'BUILDING')
     .flatMap((each) => partsOf(each).map((part) => ({ ...part, generation: each.number })))
     .sort((a, b) => Number(!a.error) - Number(!b.error));
-  const unit = { View: 'documents', ChangeSource: 'changes' }[definition.kind] ?? 'records';
+  const unit = definition.properties?.recordUnit ?? 'records';
 
   return html`${notices.slice(0, MAX_NOTICES)}
     ${notices.length > MAX_NOTICES && html`<p class="muted">${count(notices.length - MAX_NOTICES)} more problems are not shown.</p>`}

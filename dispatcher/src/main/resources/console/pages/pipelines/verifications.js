@@ -15,17 +15,17 @@ import { Badge, Card, Time } from '../../lib/ui.js';
 const REFRESH_MS = 2000;
 
 /** @param {import('./definition.js').TabProps} props */
-export function Verifications({ health: { definition, generation }, query }) {
-  const schedule = definition.kind === 'Verification' ? definition.name : undefined;
+export function Verifications({ health: { definition, generation }, all, query }) {
+  const schedule = definition.properties?.schedulesVerifications ? definition.name : undefined;
   const { kind, name } = (schedule && generation.inputs[0]) || definition;
   const runs = useQuery(
     async (signal) => {
-      const all = await allPages(
+      const operations = await allPages(
         (pageToken) =>
           call('byssus.operations.v1.OperationService/ListOperations', { pageSize: 1000, pageToken }, signal),
         (response) => response.operations,
       );
-      return all
+      return operations
         .filter((run) => run.kind === 'verify' && run.definitionKind === kind && run.definitionName === name)
         .filter((run) => !schedule || run.arguments.schedule === schedule);
     },
@@ -40,15 +40,14 @@ export function Verifications({ health: { definition, generation }, query }) {
     await call('byssus.operations.v1.OperationService/StartOperation', { ...request, arguments: options });
     replaceParameters({ run: '', page: '' });
   }
-  const method =
-    kind === 'View'
-      ? 'A verification computes every document again and compares it with the stored document.'
-      : 'A verification reads every row from the database and compares it with its copy.';
+  // The subject of a schedule is missing if the caller may not describe it.
+  const subject = all.find((each) => each.definition.kind === kind && each.definition.name === name)?.definition;
+  const method = subject?.properties?.verificationMethod;
   const verify = html`<${ConfirmButton} label="Verify" title="Verify ${kind} ${name}?" run=${start} onDone=${runs.reload}>
     <p>${method} Writes are not paused.</p>
     <p class="option"><label><input type="checkbox" name="repair" /> Repair the differences</label></p>
   <//>`;
-  const command = `byssus ${kind === 'View' ? 'views' : 'changes'} verify ${name}`;
+  const command = method && `${subject.properties?.verificationCommand} ${name}`;
   const shown = runs.data?.find(({ id }) => id === query.get('run')) ?? runs.data?.[0];
 
   return html`<${Card} title="Verifications" note="Results are kept for a week"

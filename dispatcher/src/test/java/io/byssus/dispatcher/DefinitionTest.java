@@ -101,6 +101,7 @@ class DefinitionTest {
 
     apply(changed);
     assertEquals(2, get("Source", "stock").getGenerationsCount());
+    assertEquals("records", get("Source", "stock").getProperties().getRecordUnit());
     Definition back =
         definitions()
             .rollbackDefinition(

@@ -238,6 +238,7 @@ final class DefinitionApplier {
             .setName(name.name())
             .setYaml(definition.yaml())
             .setAuthor(access.author())
+            .setProperties(KindDescriptions.stored(DefinitionAccess.kindOf(name)))
             .setSameAs(same.getNumber())
             .setSameAsRevision(same.getConnection().getRevision())
             .addAllReconnections(ReconnectionPlanner.plan(definition, graph.generations(name)));

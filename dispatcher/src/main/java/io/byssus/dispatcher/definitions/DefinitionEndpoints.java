@@ -24,7 +24,7 @@ final class DefinitionEndpoints {
           .executor(Runnable::run)
           .build();
 
-  /** Returns a definition in which only {@code reads}, {@code writes} and {@code table} are set. */
+  /** Returns a definition with only its endpoints, its table and its kind's properties. */
   Definition of(StoredDefinition definition) {
     DefinitionName name = new DefinitionName(definition.getKind(), definition.getName());
     return StoredDefinitions.holding(definition)
@@ -35,13 +35,19 @@ final class DefinitionEndpoints {
   private static Definition read(DefinitionName name, Generation generation) {
     Definition.Builder endpoints = Definition.newBuilder();
     DefinitionKind<Object> kind = DefinitionAccess.kindOf(name);
+    if (kind != null) {
+      endpoints.setProperties(KindDescriptions.shown(kind));
+    }
     StoredDefinitions.spec(name, generation)
         .ifPresent(
-            spec ->
+            spec -> {
+              endpoints.addAllReads(kind.reads(spec)).addAllWrites(kind.writes(name.name(), spec));
+              if (NamedTable.problem(name, spec).isEmpty()) {
                 endpoints
-                    .setTable(NamedTable.problem(name, spec).isEmpty() ? name.table() : "")
-                    .addAllReads(kind.reads(spec))
-                    .addAllWrites(kind.writes(name.name(), spec)));
+                    .setTable(name.table())
+                    .setTableNamespace(kind.tableNamespace(name.name()));
+              }
+            });
     return endpoints.build();
   }
 }

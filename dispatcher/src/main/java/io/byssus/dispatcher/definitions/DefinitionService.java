@@ -1,6 +1,5 @@
 package io.byssus.dispatcher.definitions;
 
-import io.byssus.clustermap.health.ReleasedParts;
 import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.yaml.DefinitionKinds;
@@ -31,6 +30,7 @@ import io.byssus.proto.internal.v1.DefinitionText;
 import io.byssus.proto.internal.v1.ListStoredDefinitionsRequest;
 import io.byssus.proto.internal.v1.ListStoredDefinitionsResponse;
 import io.byssus.proto.internal.v1.StoredDefinition;
+import io.byssus.runtime.DefinitionResponses;
 import io.byssus.runtime.Rpcs;
 import io.byssus.runtime.access.Caller;
 import io.byssus.runtime.kafka.KafkaClients;
@@ -335,19 +335,6 @@ public final class DefinitionService implements BindableService {
   }
 
   private Definition toResponse(StoredDefinition definition) {
-    Definition.Builder response =
-        Definition.newBuilder().setKind(definition.getKind()).setName(definition.getName());
-    for (Generation generation : definition.getGenerationsList()) {
-      // During an upgrade, the leader may run an earlier release.
-      Generation.Builder typed =
-          response.addGenerationsBuilder().mergeFrom(generation).clearStatus();
-      generation
-          .getStatusList()
-          .forEach(status -> typed.addStatus(ReleasedParts.typed(definition.getKind(), status)));
-    }
-    if (definition.hasPause()) {
-      response.setPause(definition.getPause());
-    }
-    return access().shown(response.build());
+    return access().shown(DefinitionResponses.of(definition));
   }
 }

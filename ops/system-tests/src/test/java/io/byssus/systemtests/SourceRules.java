@@ -147,6 +147,33 @@ final class SourceRules {
         "names a database; put what is specific to it in replayer/tables");
   }
 
+  /** The sources that declare an implementation of some interfaces, given as a pattern. */
+  static List<JavaSource> implementing(String interfaces, List<JavaSource> sources) {
+    var clause = Pattern.compile("\\bimplements\\s+(\\w+,\\s*)*(" + interfaces + ")\\b");
+    return sources.stream().filter(source -> clause.matcher(source.code()).find()).toList();
+  }
+
+  /** Finds tests of the type that a file declares, and casts to it, outside that file's package. */
+  static List<String> testingTheTypeOf(JavaSource declaration, List<JavaSource> sources) {
+    String type = declaration.types().get(0);
+    var test = Pattern.compile("instanceof\\s+%1$s\\b|\\(%1$s\\)|\\b%1$s\\.class".formatted(type));
+    return violating(
+        sources,
+        source ->
+            !source.packageName().equals(declaration.packageName())
+                && source.code().contains(type)
+                && test.matcher(source.code()).find(),
+        "tests for " + type + "; add a method to its interface instead");
+  }
+
+  /** Finds the names of some kinds of definitions as string literals. */
+  static List<String> namingAKind(Set<String> kinds, List<JavaSource> sources) {
+    return violating(
+        sources,
+        source -> kinds.stream().anyMatch(kind -> source.text().contains('"' + kind + '"')),
+        "names a kind; declare a property in DefinitionKind instead");
+  }
+
   static List<String> badNames(List<JavaSource> sources) {
     var violations = new ArrayList<String>();
     for (JavaSource source : sources) {

@@ -88,6 +88,28 @@ class SourceRulesTest {
   }
 
   @Test
+  void aTestOfAnImplementationsTypeIsFoundOutsideItsPackage() {
+    var redis = source("R.java", "package a.redis;\nrecord Redis() implements Named, Target {}");
+    var all =
+        List.of(
+            redis,
+            source("A.java", "package a;\nboolean b = target instanceof Redis redis;"),
+            source("B.java", "package a;\nvar redis = (Redis) target;"),
+            source("C.java", "package a;\nboolean b = Redis.class.isInstance(target);"),
+            source("D.java", "package a;\nclass D implements Targets { var r = Redis::read; }"),
+            source("E.java", "package a.redis;\nboolean b = target instanceof Redis;"));
+    assertEquals(List.of(redis), SourceRules.implementing("Target", all));
+    assertEquals(
+        List.of("A.java", "B.java", "C.java"), paths(SourceRules.testingTheTypeOf(redis, all)));
+  }
+
+  @Test
+  void theNameOfAKindIsFound() {
+    var all = List.of(source("A.java", "kind.equals(\"View\")"), source("B.java", "// A View."));
+    assertEquals(List.of("A.java"), paths(SourceRules.namingAKind(Set.of("View"), all)));
+  }
+
+  @Test
   void whatUsesMoreOfOursThanItMayIsFound() {
     var imports = source("a/A.java", "package io.byssus.alone;\nimport io.byssus.model.Key;");
     var spells = source("a/B.java", "package io.byssus.alone;\nclass B { io.byssus.C c; }");

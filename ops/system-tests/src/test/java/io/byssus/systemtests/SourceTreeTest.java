@@ -3,6 +3,7 @@ package io.byssus.systemtests;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.definitions.yaml.DefinitionKinds;
 import io.byssus.systemtests.SourceRules.Mechanism;
 import io.byssus.systemtests.SourceTree.Module;
 import java.nio.file.Files;
@@ -152,6 +153,40 @@ class SourceTreeTest {
         tree.mainSources().stream().filter(s -> s.path().startsWith("replayer/views/")).toList();
     assertTrue(views.size() > 30);
     none(SourceRules.namingADatabase(views));
+  }
+
+  @Test
+  void onlyTheListOfSinkTargetsUsesTheirPackagesAndNothingElseTestsTheirTypes() {
+    var targets = SourceRules.implementing("(Row)?TargetSpec", tree.mainSources());
+    assertTrue(targets.size() >= 5, targets::toString);
+    for (JavaSource target : targets) {
+      String folder = target.path().substring(0, target.path().lastIndexOf('/'));
+      List<String> users = List.of(folder, "replayer/sinks/src/main/java/io/byssus/sinks/kind");
+      none(SourceRules.usedOutside(users, target.packageName(), tree.mainSources()));
+      none(SourceRules.testingTheTypeOf(target, tree.mainSources()));
+    }
+  }
+
+  @Test
+  void onlyTheirDriversTestTheTypesOfOrigins() {
+    var origins = SourceRules.implementing("Origin", tree.mainSources());
+    var drivers = SourceRules.implementing("SourceDriver", tree.mainSources());
+    assertTrue(origins.size() >= 4);
+    assertEquals(origins.size(), drivers.size());
+    var others = tree.mainSources().stream().filter(source -> !drivers.contains(source)).toList();
+    origins.forEach(origin -> none(SourceRules.testingTheTypeOf(origin, others)));
+  }
+
+  @Test
+  void theControlPlaneNamesKindsOnlyForReleasedDefinitions() {
+    Set<String> kinds = DefinitionKinds.byName().keySet();
+    assertTrue(kinds.containsAll(List.of("ChangeSource", "Signal", "View")), kinds::toString);
+    List<JavaSource> sources =
+        tree.mainSources().stream()
+            .filter(source -> source.path().startsWith("control-plane/"))
+            .filter(source -> !source.path().endsWith("/ReleasedKinds.java"))
+            .toList();
+    none(SourceRules.namingAKind(kinds, sources));
   }
 
   @Test

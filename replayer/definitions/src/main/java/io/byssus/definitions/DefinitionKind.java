@@ -16,6 +16,24 @@ import java.util.OptionalInt;
  * @param <T> what its spec is read as; two that are equal build the same
  */
 public interface DefinitionKind<T> {
+  /** Whether a kind has dead letters, and how their inputs are processed again. */
+  enum DeadLetterRecovery {
+    /** It has no dead letters. */
+    NONE,
+    /** A rebuild processes all inputs again. */
+    REBUILD,
+    /** The letters can be replayed without a rebuild. */
+    REPLAY
+  }
+
+  /**
+   * Describes the operation {@code verify} of a kind to users.
+   *
+   * @param method what it compares, as a sentence
+   * @param command the command that starts it, without the definition's name
+   */
+  record VerifyOperation(String method, String command) {}
+
   /** As it stands in {@code kind}. */
   String name();
 
@@ -76,6 +94,47 @@ public interface DefinitionKind<T> {
   /** Whether it reads the tables of the definitions that it references. */
   default boolean readsInputs() {
     return true;
+  }
+
+  /** Whether Kafka Connect runs it. */
+  default boolean runsInConnect() {
+    return false;
+  }
+
+  /**
+   * Whether it depends only on the cluster's own Kafka and on such kinds. A take-over does not
+   * freeze it, because a rebuild cannot restore the results of all expired events.
+   */
+  default boolean isSelfContained() {
+    return false;
+  }
+
+  /** How its dead letters are processed again. */
+  default DeadLetterRecovery deadLetters() {
+    return DeadLetterRecovery.NONE;
+  }
+
+  /**
+   * Its operation {@code verify}, if it has one. Replayers then have the permission to manage its
+   * definitions, because they start the scheduled verifications.
+   */
+  default Optional<VerifyOperation> verification() {
+    return Optional.empty();
+  }
+
+  /** Whether it starts verifications of its input. */
+  default boolean schedulesVerifications() {
+    return false;
+  }
+
+  /** What its parts count, in the plural. */
+  default String recordUnit() {
+    return "records";
+  }
+
+  /** The namespace in which the rows of a definition's {@link NamedTable} are served. */
+  default String tableNamespace(String name) {
+    return name;
   }
 
   /** What a definition reads, besides the definitions that it references. */

@@ -25,13 +25,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ExecutorService;
 import org.apache.kafka.common.TopicPartition;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Runs this process's part of a sink's generation, whose target is a {@link RowTargetSpec}. */
 final class SinkRun implements GenerationRun {
-  private static final Logger log = LoggerFactory.getLogger(SinkRun.class);
-
   private final SinkNames names;
   private final SinkSpec spec;
   private final RowTargetSpec targetSpec;

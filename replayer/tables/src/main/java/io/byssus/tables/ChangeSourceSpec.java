@@ -83,6 +83,16 @@ public record ChangeSourceSpec(
     }
 
     @Override
+    public boolean runsInConnect() {
+      return true;
+    }
+
+    @Override
+    public String recordUnit() {
+      return "changes";
+    }
+
+    @Override
     public List<String> pauseWarnings(ChangeSourceSpec spec) {
       return List.of(spec.origin().retention());
     }

@@ -1,11 +1,12 @@
 package io.byssus.controlplane.replayers;
 
+import io.byssus.controlplane.state.Definitions;
 import io.byssus.controlplane.state.GenerationReports;
+import io.byssus.controlplane.state.ReleasedKinds;
 import io.byssus.model.Alert;
 import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.proto.definitions.v1.GenerationProblem;
 import io.byssus.proto.definitions.v1.GenerationProblemKind;
-import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.proto.internal.v1.StoredDefinition;
@@ -46,9 +47,7 @@ final class AlertMonitor implements AutoCloseable {
     Map<Integer, String> found = new HashMap<>();
     for (StoredDefinition definition : definitions) {
       for (Generation generation : definition.getGenerationsList()) {
-        if (generation.getState() != GenerationState.SERVING
-            || generation.getFrozen()
-            || definition.hasPause()) {
+        if (!Definitions.isServingLive(definition, generation)) {
           continue;
         }
         List<GenerationReport> all = reports.all(generation.getNumber());
@@ -56,6 +55,7 @@ final class AlertMonitor implements AutoCloseable {
             reports.status(definition.getKind(), generation.getNumber()).stream()
                 .flatMap(status -> status.getPartsList().stream())
                 .toList();
+        boolean source = ReleasedKinds.properties(definition).getCapturesTables();
         for (Alert alert : Alert.values()) {
           var id = new Id(definition.getKind(), definition.getName(), alert);
           Optional<Long> limit =
@@ -66,7 +66,8 @@ final class AlertMonitor implements AutoCloseable {
           // A silence continues while replayers restart.
           if (limit.isPresent() || (all.isEmpty() && checks.containsKey(id))) {
             removed.remove(id);
-            Check check = checks.computeIfAbsent(id, absent -> new Check(id, nowNanos, registry));
+            Check check =
+                checks.computeIfAbsent(id, absent -> new Check(id, source, nowNanos, registry));
             check
                 .update(limit.orElse(check.limit), all, parts, nowNanos)
                 .ifPresent(
@@ -107,9 +108,9 @@ final class AlertMonitor implements AutoCloseable {
     private long lastWithinNanos;
     private long lastCapturingNanos;
 
-    Check(Id id, long nowNanos, MeterRegistry registry) {
+    Check(Id id, boolean source, long nowNanos, MeterRegistry registry) {
       alert = id.alert();
-      source = id.kind().equals("ChangeSource");
+      this.source = source;
       lastCapturingNanos = nowNanos;
       lastInputNanos = nowNanos;
       lastWithinNanos = nowNanos;

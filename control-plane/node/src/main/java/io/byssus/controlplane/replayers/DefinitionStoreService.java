@@ -30,6 +30,7 @@ import io.byssus.proto.internal.v1.StoreDefinitionsCommand;
 import io.byssus.proto.internal.v1.StoreDefinitionsRequest;
 import io.byssus.proto.internal.v1.StoreDefinitionsResponse;
 import io.byssus.proto.internal.v1.StoredDefinition;
+import io.byssus.runtime.DefinitionResponses;
 import io.byssus.runtime.Rpcs;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
@@ -66,13 +67,7 @@ public final class DefinitionStoreService implements BindableService {
   private StoreDefinitionsResponse storeDefinitions(StoreDefinitionsRequest request) {
     ControlPlaneState before = leadership.require();
     List<DefinitionText> texts =
-        request.getDefinitionsList().stream()
-            .map(
-                text ->
-                    before.format() < Formats.ACCESS_CONTROL
-                        ? text.toBuilder().clearAuthor().build()
-                        : text)
-            .toList();
+        request.getDefinitionsList().stream().map(text -> storable(text, before.format())).toList();
     ControlCommand.Builder command =
         ControlCommand.newBuilder()
             .setStoreDefinitions(
@@ -99,6 +94,18 @@ public final class DefinitionStoreService implements BindableService {
     return response.build();
   }
 
+  /** Omits the optional fields that the cluster's format cannot store yet. */
+  private static DefinitionText storable(DefinitionText text, int format) {
+    DefinitionText.Builder storable = text.toBuilder();
+    if (format < Formats.ACCESS_CONTROL) {
+      storable.clearAuthor();
+    }
+    if (format < Formats.KIND_PROPERTIES) {
+      storable.clearProperties();
+    }
+    return storable.build();
+  }
+
   private static Optional<Generation> wanted(ControlPlaneState state, DefinitionKey key) {
     return state.definitions().get(key).flatMap(Definitions::wanted);
   }
@@ -112,14 +119,12 @@ public final class DefinitionStoreService implements BindableService {
   }
 
   private static Definition described(ControlPlaneState state, DefinitionKey key) {
-    Definition.Builder described = Definition.newBuilder().setKind(key.kind()).setName(key.name());
-    Optional<StoredDefinition> stored =
-        state.definitions().get(key).map(LeaderStatus::withSettings);
-    stored.ifPresent(present -> described.addAllGenerations(present.getGenerationsList()));
-    stored
-        .filter(StoredDefinition::hasPause)
-        .ifPresent(paused -> described.setPause(paused.getPause()));
-    return described.build();
+    return state
+        .definitions()
+        .get(key)
+        .map(LeaderStatus::withSettings)
+        .map(DefinitionResponses::of)
+        .orElseGet(() -> Definition.newBuilder().setKind(key.kind()).setName(key.name()).build());
   }
 
   private RemoveDefinitionResponse removeDefinition(RemoveDefinitionRequest request) {

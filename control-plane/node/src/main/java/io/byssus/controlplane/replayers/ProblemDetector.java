@@ -122,7 +122,7 @@ final class ProblemDetector {
         sightings.get(new Key(generation.getNumber(), GenerationProblemKind.FAILING));
     if (failure != null
         && !problems.containsKey(GenerationProblemKind.AWAITING_TAKE_OVER)
-        && StopReason.of(definition.getKind(), reports).isPresent()) {
+        && StopReason.of(definition, reports).isPresent()) {
       // A task that keeps failing reports no error while it restarts.
       problems.putIfAbsent(GenerationProblemKind.FAILING, failure.detail());
     }

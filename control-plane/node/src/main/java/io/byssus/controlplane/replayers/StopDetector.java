@@ -1,8 +1,8 @@
 package io.byssus.controlplane.replayers;
 
+import io.byssus.controlplane.state.Definitions;
 import io.byssus.controlplane.state.GenerationReports;
 import io.byssus.proto.definitions.v1.Generation;
-import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.internal.v1.StoredDefinition;
 import java.time.Duration;
 import java.util.Collection;
@@ -44,9 +44,7 @@ final class StopDetector {
     Map<Integer, StopReason> found = new HashMap<>();
     for (StoredDefinition definition : definitions) {
       for (Generation generation : definition.getGenerationsList()) {
-        if (generation.getState() != GenerationState.SERVING
-            || generation.getFrozen()
-            || definition.hasPause()) {
+        if (!Definitions.isServingLive(definition, generation)) {
           continue;
         }
         int number = generation.getNumber();
@@ -59,7 +57,7 @@ final class StopDetector {
                 ? nowNanos + TIMEOUT_AFTER_ELECTION.toNanos()
                 : deadlines.getOrDefault(number, renewed);
         Optional<StopReason> reason =
-            StopReason.of(definition.getKind(), reports.status(definition.getKind(), number));
+            StopReason.of(definition, reports.status(definition.getKind(), number));
         next.put(number, reason.isEmpty() ? renewed : deadline);
         reason.filter(any -> nowNanos - deadline >= 0).ifPresent(why -> found.put(number, why));
       }

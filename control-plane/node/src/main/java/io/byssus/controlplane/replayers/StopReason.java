@@ -1,10 +1,12 @@
 package io.byssus.controlplane.replayers;
 
+import io.byssus.controlplane.state.ReleasedKinds;
 import io.byssus.proto.definitions.v1.GenerationStatus;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.definitions.v1.PartStatus.Reason;
 import io.byssus.proto.definitions.v1.PartStatus.Role;
 import io.byssus.proto.definitions.v1.PartStatus.State;
+import io.byssus.proto.internal.v1.StoredDefinition;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -32,10 +34,8 @@ record StopReason(Cause cause, String detail) {
    */
   private static final Set<Role> MAIN_ROLES = Set.of(Role.MAIN, Role.INPUT, Role.CAPTURE);
 
-  private static final Set<String> CONNECT_KINDS = Set.of("ChangeSource", "Connector");
-
   /** Returns empty if a replayer runs the generation. */
-  static Optional<StopReason> of(String kind, List<GenerationStatus> reports) {
+  static Optional<StopReason> of(StoredDefinition definition, List<GenerationStatus> reports) {
     List<PartStatus> all =
         reports.stream()
             .flatMap(each -> each.getPartsList().stream())
@@ -53,7 +53,7 @@ record StopReason(Cause cause, String detail) {
         }
       }
     }
-    return Optional.of(waiting(kind, reports));
+    return Optional.of(waiting(definition, reports));
   }
 
   private static boolean isWorking(PartStatus part) {
@@ -69,13 +69,13 @@ record StopReason(Cause cause, String detail) {
         "%s on %s reports: %s".formatted(part.getPart(), nodeId, part.getError()));
   }
 
-  private static StopReason waiting(String kind, List<GenerationStatus> reports) {
+  private static StopReason waiting(StoredDefinition definition, List<GenerationStatus> reports) {
     if (reports.isEmpty()) {
       return new StopReason(
           Cause.REPLAYER, "it waits for a replayer; start one, or check 'byssus admin nodes'");
     }
     String next = "; check Kafka and the log of " + reports.get(0).getNodeId();
-    return CONNECT_KINDS.contains(kind)
+    return ReleasedKinds.properties(definition).getRunsInConnect()
         ? new StopReason(Cause.KAFKA_CONNECT, "it waits for Kafka Connect to start its task" + next)
         : new StopReason(
             Cause.PARTITIONS, "it waits for Kafka to assign its partitions to a replayer" + next);

@@ -13,13 +13,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** One revision of the roles and tokens, indexed for the checks of each call. Immutable. */
 final class AccessPolicy {
   /** Admits only nodes and admin certificates. */
-  static final AccessPolicy EMPTY = new AccessPolicy(Policy.getDefaultInstance());
+  static final AccessPolicy EMPTY = new AccessPolicy(Policy.getDefaultInstance(), Set.of());
 
   private final Policy stored;
+  private final Set<String> replayerKinds;
   private final Map<String, List<Granted>> grantsByMember = new HashMap<>();
   private final Map<String, StoredToken> tokensById = new HashMap<>();
 
@@ -29,7 +31,11 @@ final class AccessPolicy {
     }
   }
 
-  AccessPolicy(Policy stored) {
+  /**
+   * @param replayerKinds the kinds whose definitions replayers may manage
+   */
+  AccessPolicy(Policy stored, Set<String> replayerKinds) {
+    this.replayerKinds = Set.copyOf(replayerKinds);
     this.stored = stored;
     for (Role role : stored.getRolesList()) {
       List<Granted> grants = role.getGrantsList().stream().map(AccessPolicy::granted).toList();
@@ -73,14 +79,13 @@ final class AccessPolicy {
 
   /**
    * Replayers maintain the results of definitions, look up their inputs, and start the scheduled
-   * verifications of sinks. Servers write restored namespaces.
+   * verifications. Servers write restored namespaces.
    */
-  private static boolean allowsNode(Identity node, Permission wanted) {
+  private boolean allowsNode(Identity node, Permission wanted) {
     boolean namespace = wanted.type().equals(Permission.NAMESPACE);
     if (node.is(CertificateRole.REPLAYER)) {
       return namespace
-          || wanted.type().equalsIgnoreCase("Sink")
-          || wanted.type().equalsIgnoreCase("View")
+          || replayerKinds.stream().anyMatch(wanted.type()::equalsIgnoreCase)
           || (wanted.level() == Level.DESCRIBE && !wanted.type().equals(Permission.CLUSTER));
     }
     return namespace && node.is(CertificateRole.SERVER) && wanted.level() != Level.MANAGE;

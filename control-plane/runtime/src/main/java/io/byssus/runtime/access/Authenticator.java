@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -28,6 +29,8 @@ final class Authenticator {
   private final Supplier<TlsMaterial> tls;
   private final Clock clock;
   private volatile Optional<AccessPolicy> policy = Optional.empty();
+  private volatile AccessPolicy withoutRoles = AccessPolicy.EMPTY;
+  private Set<String> replayerKinds = Set.of();
   private volatile Optional<OidcVerifier> oidc = Optional.empty();
   private volatile DeniedList denied = DeniedList.EMPTY;
 
@@ -44,7 +47,7 @@ final class Authenticator {
   }
 
   AccessPolicy policy() {
-    return policy.orElse(AccessPolicy.EMPTY);
+    return policy.orElse(withoutRoles);
   }
 
   synchronized void use(Policy next) {
@@ -57,7 +60,13 @@ final class Authenticator {
                   new OidcVerifier(next.getOidc(), next.getOidcKeys(), clock, System::nanoTime))
               : Optional.empty();
     }
-    policy = Optional.of(new AccessPolicy(next));
+    policy = Optional.of(new AccessPolicy(next, replayerKinds));
+  }
+
+  synchronized void allowReplayersToManage(Set<String> kinds) {
+    replayerKinds = kinds;
+    withoutRoles = new AccessPolicy(Policy.getDefaultInstance(), kinds);
+    policy = policy.map(current -> new AccessPolicy(current.stored(), kinds));
   }
 
   void use(DeniedList next) {

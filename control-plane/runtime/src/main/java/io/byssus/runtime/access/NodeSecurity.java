@@ -147,6 +147,11 @@ public final class NodeSecurity implements PortSecurity, AutoCloseable {
         .start();
   }
 
+  /** Gives replayers every permission on the definitions of some kinds. */
+  public void allowReplayersToManage(Set<String> kinds) {
+    enabled.ifPresent(on -> on.port().authenticator().allowReplayersToManage(kinds));
+  }
+
   /** The access policy that the node enforces; absent if it has none. */
   public Optional<Policy> policy() {
     return policy;

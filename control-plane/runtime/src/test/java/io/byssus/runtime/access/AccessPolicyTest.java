@@ -13,6 +13,7 @@ import io.byssus.proto.access.v1.Role;
 import io.byssus.proto.internal.v1.Policy;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -75,6 +76,18 @@ class AccessPolicyTest {
   }
 
   @Test
+  void replayersManageOnlyTheKindsThatTheNodeNames() {
+    var policy = new AccessPolicy(Policy.getDefaultInstance(), Set.of("Copy"));
+    Identity replayer = holder(CertificateRole.REPLAYER);
+
+    assertTrue(policy.allows(replayer, new Permission(Level.MANAGE, "copy", "a")));
+    assertTrue(policy.allows(replayer, new Permission(Level.DESCRIBE, "Source", "a")));
+    assertFalse(policy.allows(replayer, new Permission(Level.READ, "Source", "a")));
+    assertFalse(
+        policy.allows(holder(CertificateRole.SERVER), new Permission(Level.READ, "Copy", "a")));
+  }
+
+  @Test
   void aRoleOfAUserDoesNotApplyToANodeWithTheSameName() {
     AccessPolicy policy = policy("cert:a", Level.MANAGE, "cluster");
 
@@ -99,6 +112,7 @@ class AccessPolicyTest {
                     .setName("role")
                     .addMembers(member)
                     .addGrants(Grant.newBuilder().setLevel(level).setResource(pattern)))
-            .build());
+            .build(),
+        Set.of());
   }
 }

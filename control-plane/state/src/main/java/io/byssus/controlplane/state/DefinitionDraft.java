@@ -164,6 +164,13 @@ final class DefinitionDraft {
     }
   }
 
+  /** Stores the properties of a definition's kind. A text without them changes nothing. */
+  void storeProperties(DefinitionKey key, DefinitionText text) {
+    if (text.hasProperties()) {
+      entries.put(key, entries.get(key).toBuilder().setProperties(text.getProperties()).build());
+    }
+  }
+
   void checkSize(DefinitionKey key) {
     if (entries.containsKey(key) && entries.get(key).getSerializedSize() > MAX_DEFINITION_BYTES) {
       throw ByssusException.invalid(

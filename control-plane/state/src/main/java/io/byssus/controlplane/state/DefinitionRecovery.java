@@ -6,11 +6,13 @@ import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.proto.definitions.v1.GenerationInput;
 import io.byssus.proto.internal.v1.DefinitionText;
 import io.byssus.proto.internal.v1.RebuildDefinitionsCommand;
+import io.byssus.proto.internal.v1.StoredDefinition;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
@@ -29,27 +31,20 @@ public final class DefinitionRecovery {
    */
   public static final int SKIPPED_GENERATIONS = 10_000;
 
-  /**
-   * The kinds that depend only on the cluster's own Kafka and on each other. A take-over does not
-   * freeze them, because a rebuild cannot restore the results of all expired events.
-   */
-  private static final Set<String> SELF_CONTAINED =
-      Set.of("Signal", "Session", "Segment", "Aggregate");
-
   private static final Pattern PATH = Pattern.compile("[^/]{1,100}/[^/]{1,100}");
 
   private DefinitionRecovery() {}
 
   /** Freezes every generation. */
   static Changes freeze(ControlPlaneState state) {
-    return freeze(state, Set.of());
+    return freeze(state, definition -> false);
   }
 
-  private static Changes freeze(ControlPlaneState state, Set<String> exceptKinds) {
+  private static Changes freeze(ControlPlaneState state, Predicate<StoredDefinition> exempt) {
     DefinitionDraft draft = new DefinitionDraft(state.definitions(), 0, 0);
-    for (DefinitionKey key : state.definitions().entries().keySet()) {
-      if (!exceptKinds.contains(key.kind())) {
-        draft.change(key, generation -> generation.setFrozen(true));
+    for (StoredDefinition definition : state.definitions().all()) {
+      if (!exempt.test(definition)) {
+        draft.change(DefinitionKey.of(definition), generation -> generation.setFrozen(true));
       }
     }
     return new Changes(List.of(), draft.changes(), List.of());
@@ -57,8 +52,12 @@ public final class DefinitionRecovery {
 
   /** Freezes what another cluster may have continued, and skips the numbers up to the given one. */
   static Changes takeOver(ControlPlaneState state, int lastGeneration) {
-    return freeze(state, SELF_CONTAINED)
+    return freeze(state, DefinitionRecovery::isSelfContained)
         .and(new Changes(List.of(), Definitions.reserveUpTo(lastGeneration), List.of()));
+  }
+
+  private static boolean isSelfContained(StoredDefinition definition) {
+    return ReleasedKinds.properties(definition).getSelfContained();
   }
 
   /**
@@ -70,7 +69,7 @@ public final class DefinitionRecovery {
     int bound = otherLastGeneration + SKIPPED_GENERATIONS / 2;
     return bound >= state.definitions().lastGeneration()
         || state.definitions().all().stream()
-            .filter(definition -> !SELF_CONTAINED.contains(definition.getKind()))
+            .filter(definition -> !isSelfContained(definition))
             .flatMap(definition -> definition.getGenerationsList().stream())
             .anyMatch(each -> !each.getFrozen() && each.getNumber() <= bound);
   }

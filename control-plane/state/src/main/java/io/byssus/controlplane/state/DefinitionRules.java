@@ -59,6 +59,7 @@ final class DefinitionRules {
         .forEach(text -> given.put(new DefinitionKey(text.getKind(), text.getName()), text));
     given.forEach((key, text) -> ConnectionRules.reconnect(draft, key, text));
     build(state.definitions(), draft, given, key -> false);
+    given.forEach(draft::storeProperties);
     if (draft.entries().size() > MAX_DEFINITIONS) {
       throw ByssusException.invalid(
           "definitions",

@@ -88,6 +88,13 @@ public final class Definitions {
         StoredDefinition.getDefaultInstance());
   }
 
+  /** Whether a generation serves, and is neither frozen nor paused. */
+  public static boolean isServingLive(StoredDefinition definition, Generation generation) {
+    return generation.getState() == GenerationState.SERVING
+        && !generation.getFrozen()
+        && !definition.hasPause();
+  }
+
   /** Rises with every change. */
   public long revision() {
     return revision;

@@ -49,6 +49,11 @@ public record VerificationSpec(
     }
 
     @Override
+    public boolean schedulesVerifications() {
+      return true;
+    }
+
+    @Override
     public VerificationSpec read(Section spec) {
       spec.about(
           "periodically compares a sink's copies with the source database, or a view's documents"

@@ -52,6 +52,11 @@ public record ConnectorSpec(String connectorClass, Map<String, String> config) {
     }
 
     @Override
+    public boolean runsInConnect() {
+      return true;
+    }
+
+    @Override
     public ConnectorSpec read(Section spec) {
       spec.about("a Kafka Connect connector whose jars are in the replayers' plugins directory");
       return new ConnectorSpec(

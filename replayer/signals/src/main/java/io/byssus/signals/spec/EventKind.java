@@ -1,6 +1,7 @@
 package io.byssus.signals.spec;
 
 import io.byssus.definitions.DefinitionKind;
+import io.byssus.definitions.DefinitionKind.DeadLetterRecovery;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.Endpoints;
 import io.byssus.definitions.Needs;
@@ -23,6 +24,16 @@ abstract class EventKind<T extends EventSpec> implements DefinitionKind<T> {
   @Override
   public OptionalInt partitions(T spec) {
     return OptionalInt.of(spec.partitions());
+  }
+
+  @Override
+  public boolean isSelfContained() {
+    return true;
+  }
+
+  @Override
+  public DeadLetterRecovery deadLetters() {
+    return DeadLetterRecovery.REBUILD;
   }
 
   @Override

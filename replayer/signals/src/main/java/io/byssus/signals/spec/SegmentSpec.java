@@ -71,6 +71,11 @@ public record SegmentSpec(
     }
 
     @Override
+    public String tableNamespace(String name) {
+      return members(name);
+    }
+
+    @Override
     public Needs needs(String name, SegmentSpec spec) {
       return spec.needs(name).serves(members(name));
     }

@@ -2,6 +2,7 @@ package io.byssus.sinks.kind;
 
 import io.byssus.definitions.ConnectionSettings;
 import io.byssus.definitions.DefinitionKind;
+import io.byssus.definitions.DefinitionKind.DeadLetterRecovery;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.Endpoints;
 import io.byssus.definitions.Needs;
@@ -45,6 +46,19 @@ public final class SinkKind implements DefinitionKind<SinkSpec> {
   @Override
   public String name() {
     return "Sink";
+  }
+
+  @Override
+  public DeadLetterRecovery deadLetters() {
+    return DeadLetterRecovery.REPLAY;
+  }
+
+  @Override
+  public Optional<VerifyOperation> verification() {
+    return Optional.of(
+        new VerifyOperation(
+            "A verification reads every row from the database and compares it with its copy.",
+            "byssus changes verify"));
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.byssus.views.spec;
 
 import io.byssus.definitions.ClassName;
 import io.byssus.definitions.DefinitionKind;
+import io.byssus.definitions.DefinitionKind.DeadLetterRecovery;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.Endpoints;
 import io.byssus.definitions.Needs;
@@ -122,6 +123,25 @@ public record ViewSpec(
     @Override
     public String name() {
       return NAME;
+    }
+
+    @Override
+    public DeadLetterRecovery deadLetters() {
+      return DeadLetterRecovery.REBUILD;
+    }
+
+    @Override
+    public Optional<VerifyOperation> verification() {
+      return Optional.of(
+          new VerifyOperation(
+              "A verification computes every document again and compares it with the stored"
+                  + " document.",
+              "byssus views verify"));
+    }
+
+    @Override
+    public String recordUnit() {
+      return "documents";
     }
 
     @Override
