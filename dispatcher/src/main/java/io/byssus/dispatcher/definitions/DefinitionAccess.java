@@ -155,10 +155,13 @@ final class DefinitionAccess {
         missing, caller.filter(all, name -> on(Level.DESCRIBE, name)), usable);
   }
 
-  /** A definition without the credentials in its texts and without hidden names in its status. */
+  /** Adds the properties of its kind to a definition, and removes credentials and hidden names. */
   Definition shown(Definition definition) {
     DefinitionKind<?> kind = DefinitionKinds.byName().get(definition.getKind());
     Definition.Builder shown = definition.toBuilder();
+    if (kind != null) {
+      shown.setProperties(KindDescriptions.shown(kind));
+    }
     for (Generation.Builder generation : shown.getGenerationsBuilderList()) {
       if (kind != null) {
         generation.setYaml(kind.redact(generation.getYaml()));

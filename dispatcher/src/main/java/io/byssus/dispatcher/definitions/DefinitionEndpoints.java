@@ -24,7 +24,7 @@ final class DefinitionEndpoints {
           .executor(Runnable::run)
           .build();
 
-  /** Returns a definition with only its endpoints, its table and its kind's properties. */
+  /** Returns a definition with only its endpoints and its table. */
   Definition of(StoredDefinition definition) {
     DefinitionName name = new DefinitionName(definition.getKind(), definition.getName());
     return StoredDefinitions.holding(definition)
@@ -35,9 +35,6 @@ final class DefinitionEndpoints {
   private static Definition read(DefinitionName name, Generation generation) {
     Definition.Builder endpoints = Definition.newBuilder();
     DefinitionKind<Object> kind = DefinitionAccess.kindOf(name);
-    if (kind != null) {
-      endpoints.setProperties(KindDescriptions.shown(kind));
-    }
     StoredDefinitions.spec(name, generation)
         .ifPresent(
             spec -> {
