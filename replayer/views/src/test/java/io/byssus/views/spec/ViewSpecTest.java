@@ -9,6 +9,7 @@ import io.byssus.definitions.yaml.Definitions;
 import io.byssus.runtime.config.ConfigException;
 import io.byssus.runtime.config.ConfigProblem;
 import io.byssus.tables.ChangeSourceSpec;
+import io.byssus.tables.namespace.NamespaceOrigin;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -107,7 +108,8 @@ class ViewSpecTest {
     Map<DefinitionName, Object> inputs =
         Map.of(
             new DefinitionName("ChangeSource", "sakila"),
-            new ChangeSourceSpec(null, List.of("sakila.film"), List.of(), List.of(), 4));
+            new ChangeSourceSpec(
+                new NamespaceOrigin("film"), List.of("sakila.film"), List.of(), List.of(), 4));
     assertEquals(
         List.of("ChangeSource sakila does not capture sakila.language"),
         ViewSpec.KIND.warnings(
