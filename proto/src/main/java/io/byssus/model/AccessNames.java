@@ -12,7 +12,16 @@ import java.util.regex.Pattern;
 public final class AccessNames {
   /** The resource types other than definition kinds, which begin with a capital letter. */
   public static final List<String> RESOURCE_TYPES =
-      List.of("cluster", "namespace", "topic", "worker", "secret", "address", "plugin", "history");
+      List.of(
+          "cluster",
+          "namespace",
+          "topic",
+          "worker",
+          "secret",
+          "address",
+          "plugin",
+          "history",
+          "replayer");
 
   /** The maximum number of a role's members, and of its grants. */
   public static final int MAX_ROLE_ENTRIES = 256;

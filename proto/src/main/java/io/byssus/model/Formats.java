@@ -60,6 +60,9 @@ public final class Formats {
   /** The first format that stores the properties of its kind with a definition. */
   public static final int KIND_PROPERTIES = 5;
 
+  /** The first format in which definitions are placed on some replayers, and sleep. */
+  public static final int PLACEMENT = 5;
+
   /** The highest format that this release reads, and writes once the cluster has reached it. */
   public static final int HIGHEST = 5;
 

@@ -34,6 +34,7 @@ import io.byssus.proto.internal.v1.PageTokenProto;
 import io.byssus.proto.internal.v1.PolicyProto;
 import io.byssus.proto.internal.v1.ReplayerProto;
 import io.byssus.proto.internal.v1.ShardProto;
+import io.byssus.proto.internal.v1.SleepProto;
 import io.byssus.proto.internal.v1.SnapshotsProto;
 import io.byssus.proto.internal.v1.SubscriptionCursorProto;
 import io.byssus.proto.kv.v1.KvProto;
@@ -98,6 +99,7 @@ class ProtocolTest {
           ReplayerProto.getDescriptor(),
           ShardProto.getDescriptor(),
           SignalsProto.getDescriptor(),
+          SleepProto.getDescriptor(),
           SubscriptionCursorProto.getDescriptor(),
           KvProto.getDescriptor(),
           LogProto.getDescriptor(),

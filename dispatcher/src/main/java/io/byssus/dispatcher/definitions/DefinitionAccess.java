@@ -6,6 +6,7 @@ import io.byssus.definitions.DefinitionSuggestion;
 import io.byssus.definitions.Needs;
 import io.byssus.definitions.yaml.CheckedDefinition;
 import io.byssus.definitions.yaml.DefinitionKinds;
+import io.byssus.definitions.yaml.PlacementSettings;
 import io.byssus.model.ByssusException;
 import io.byssus.model.FieldProblem;
 import io.byssus.model.Permission;
@@ -57,7 +58,8 @@ final class DefinitionAccess {
   /** Requires everything that the definitions of one text need. */
   void requireToApply(List<CheckedDefinition> definitions) {
     List<Permission> all = new ArrayList<>();
-    definitions.forEach(each -> all.addAll(needs(each.name(), each.spec(), each.inputs())));
+    definitions.forEach(
+        each -> all.addAll(needs(each.name(), each.yaml(), each.spec(), each.inputs())));
     requireAll(all);
   }
 
@@ -70,7 +72,7 @@ final class DefinitionAccess {
     List<DefinitionName> inputs = StoredDefinitions.inputs(generation);
     requireAll(
         StoredDefinitions.spec(name, generation)
-            .map(spec -> needs(name, spec, inputs))
+            .map(spec -> needs(name, generation.getYaml(), spec, inputs))
             // A text from another release can need anything.
             .orElse(List.of(Permission.MANAGE_CLUSTER)));
     StoredDefinitions.spec(name, generation)
@@ -83,7 +85,7 @@ final class DefinitionAccess {
     return StoredDefinitions.spec(name, generation)
         .map(
             spec ->
-                needs(name, spec, inputs).stream().allMatch(caller::may)
+                needs(name, generation.getYaml(), spec, inputs).stream().allMatch(caller::may)
                     && kindOf(name).indirectNeeds(spec, graph.specs(inputs)).stream()
                         .allMatch(caller::may))
         .orElseGet(() -> caller.may(Permission.MANAGE_CLUSTER));
@@ -94,9 +96,11 @@ final class DefinitionAccess {
     kindOf(name).indirectNeeds(spec, inputs).forEach(caller::require);
   }
 
-  private List<Permission> needs(DefinitionName name, Object spec, List<DefinitionName> inputs) {
+  private List<Permission> needs(
+      DefinitionName name, String yaml, Object spec, List<DefinitionName> inputs) {
     List<Permission> all = new ArrayList<>(List.of(on(Level.MANAGE, name)));
     inputs.forEach(input -> all.add(on(Level.READ, input)));
+    all.addAll(PlacementSettings.of(yaml, kindOf(name)).needs());
     for (Permission needed : kindOf(name).needs(name.name(), spec).toList()) {
       boolean internal =
           needed.type().equals(Needs.TOPIC) && Topics.isInternal(clusterName, needed.name());

@@ -6,6 +6,7 @@ import io.byssus.definitions.ReadsTopics;
 import io.byssus.definitions.yaml.AlertSettings;
 import io.byssus.definitions.yaml.CheckedDefinition;
 import io.byssus.definitions.yaml.Definitions;
+import io.byssus.definitions.yaml.PlacementSettings;
 import io.byssus.model.Alert;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
@@ -88,8 +89,13 @@ final class DefinitionApplier {
       var formats =
           new LinkedHashMap<>(
               DefinitionAccess.kindOf(definition.name()).settingFormats(definition.spec()));
-      if (clusterFormat < Alert.FORMAT && AlertSettings.isPresent(definition.yaml())) {
-        formats.put("alerts", Alert.FORMAT);
+      if (clusterFormat < Alert.FORMAT
+          && Definitions.hasBlock(definition.yaml(), AlertSettings.KEY)) {
+        formats.put(AlertSettings.KEY, Alert.FORMAT);
+      }
+      if (clusterFormat < Formats.PLACEMENT
+          && Definitions.hasBlock(definition.yaml(), PlacementSettings.KEY)) {
+        formats.put(PlacementSettings.KEY, Formats.PLACEMENT);
       }
       formats.forEach(
           (setting, format) -> {

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.snakeyaml.engine.v2.api.Dump;
 import org.snakeyaml.engine.v2.api.DumpSettings;
@@ -52,6 +53,8 @@ final class NodeSettings {
       settings.put("plugins", node.beside(PLUGINS).toString());
       settings.put("secrets", node.beside(SECRETS).toString());
       settings.put("history", node.beside(HISTORY).toString());
+      Optional.ofNullable(System.getenv("BYSSUS_SLEEP_AFTER"))
+          .ifPresent(idle -> settings.put("sleep-after", idle));
     }
     settings.put(
         "kafka",

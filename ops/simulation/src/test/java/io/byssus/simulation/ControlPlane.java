@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -319,7 +320,9 @@ final class ControlPlane {
               .build());
     }
     List<ControlCommand> steps = new ArrayList<>(leases.endedOperations(leader.state()));
-    steps.addAll(OperationPlanner.plan(leader.state(), leader.process().millis(), Map.of()));
+    steps.addAll(
+        OperationPlanner.plan(
+            leader.state(), leader.process().millis(), Map.of(), any -> Set.of()));
     for (ControlCommand end : steps) {
       propose(command(leader).mergeFrom(end).build());
     }

@@ -62,6 +62,11 @@ public final class ChangesFamily implements TableFamily {
   }
 
   @Override
+  public boolean canSleep(RunnableGeneration generation) {
+    return isOf(SinkKind.KIND, generation) && target(generation.spec()).canSleep();
+  }
+
+  @Override
   public Optional<GenerationRun> monitor(RunnableGeneration generation, ReplayerContext context) {
     return isOf(ChangeSourceSpec.KIND, generation)
         ? SourceRun.monitor(generation, context)

@@ -12,6 +12,7 @@ import io.byssus.replayer.connect.ConnectSettings;
 import io.byssus.replayer.connect.ConnectorName;
 import io.byssus.replayer.connect.ConnectorState;
 import io.byssus.replayer.connect.SecretFiles;
+import io.byssus.replayer.guard.ProcessGuard;
 import io.byssus.runtime.Readiness;
 import io.byssus.runtime.ServiceLoop;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -61,7 +62,9 @@ final class DefinitionLoop implements AutoCloseable {
       Supplier<ClusterImage> map,
       DefinitionReader definitions,
       ClientHost client,
+      LocalPlacement placement,
       GenerationHost generations,
+      ProcessGuard guard,
       OperationHost operations,
       ConnectHost connect,
       Readiness readiness,
@@ -131,16 +134,24 @@ final class DefinitionLoop implements AutoCloseable {
       return;
     }
     String name = cluster.get().getName();
+    parts.placement().follow(listing.generations(), map.format());
     parts
         .generations()
-        .follow(listing.generations(), generation -> context(name, client.get(), generation));
+        .follow(
+            listing.generations(),
+            parts.placement()::hosting,
+            generation -> context(name, client.get(), generation));
     parts
         .operations()
         .knows(
             fenced ? List.of() : listing.generations(),
             generation -> context(name, client.get(), generation));
-    followed = listing.revision();
-    if (fenced) {
+    if (followed != listing.revision()) {
+      followed = listing.revision();
+      // The response places the new generations.
+      reportChanged.run();
+    }
+    if (fenced || parts.placement().isReserved()) {
       parts.connect().suspend();
     } else {
       parts.connect().want(settings(name), parts.generations().connectors());
@@ -186,7 +197,8 @@ final class DefinitionLoop implements AutoCloseable {
         parts.config().caches(),
         parts.config().plugins(),
         parts.config().history(),
-        reportChanged);
+        reportChanged,
+        parts.guard().of(generation.number()));
   }
 
   private static ReplayerContext.ConnectorStatus status(ConnectorState state) {

@@ -1,5 +1,7 @@
 package io.byssus.replayer;
 
+import com.google.common.hash.Hashing;
+import com.google.protobuf.CodedOutputStream;
 import io.byssus.clustermap.ControlPlaneClient;
 import io.byssus.clustermap.Pages;
 import io.byssus.definitions.DefinitionKind;
@@ -10,6 +12,7 @@ import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.definitions.family.StoredGenerations;
 import io.byssus.definitions.yaml.AlertSettings;
 import io.byssus.definitions.yaml.Definitions;
+import io.byssus.definitions.yaml.PlacementSettings;
 import io.byssus.proto.definitions.v1.ConnectionChange;
 import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.proto.definitions.v1.GenerationInput;
@@ -17,6 +20,8 @@ import io.byssus.proto.internal.v1.ListStoredDefinitionsRequest;
 import io.byssus.proto.internal.v1.ListStoredDefinitionsResponse;
 import io.byssus.proto.internal.v1.StoredDefinition;
 import io.byssus.runtime.config.ConfigException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -29,6 +34,9 @@ final class DefinitionReader {
 
   private final ControlPlaneClient controlPlane;
   private final Map<String, Reading> kinds = new HashMap<>();
+
+  /** The last listing. Reading a text compiles its expressions, so only changes are read. */
+  private Map<StoredDefinition, List<ReadGeneration>> known = Map.of();
 
   private record Reading(Family family, DefinitionKind<?> kind) {}
 
@@ -61,18 +69,54 @@ final class DefinitionReader {
         Pages.all(
             ListStoredDefinitionsRequest.getDefaultInstance(),
             request -> StoredGenerations.page(controlPlane, request));
+    Map<StoredDefinition, List<ReadGeneration>> listed = new HashMap<>();
     for (ListStoredDefinitionsResponse page : pages) {
       for (StoredDefinition definition : page.getDefinitionsList()) {
+        StoredDefinition stored = withoutStatus(definition);
+        listed.put(stored, known.containsKey(stored) ? known.get(stored) : read(stored));
+        generations.addAll(listed.get(stored));
         for (Generation generation : definition.getGenerationsList()) {
-          generations.add(read(definition, generation));
           entries.put(
               generation.getNumber(),
               new Ownership.Entry(generation.getCreatorClusterId(), generation.getFrozen()));
         }
       }
     }
+    known = listed;
     // A change between two pages raises the revision, and everything is listed again.
     return new Listing(generations, pages.get(0).getRevision(), Map.copyOf(entries));
+  }
+
+  private static StoredDefinition withoutStatus(StoredDefinition definition) {
+    StoredDefinition.Builder stored = definition.toBuilder();
+    stored.getGenerationsBuilderList().forEach(one -> one.clearStatus().clearProblems());
+    return stored.build();
+  }
+
+  /** The same in every process, unlike the order of a message's maps. */
+  private static long digest(StoredDefinition definition) {
+    byte[] bytes = new byte[definition.getSerializedSize()];
+    CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+    out.useDeterministicSerialization();
+    try {
+      definition.writeTo(out);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return Hashing.farmHashFingerprint64().hashBytes(bytes).asLong();
+  }
+
+  private static ReadGeneration.Settings settings(StoredDefinition stored, DefinitionKind<?> kind) {
+    String newest = stored.getGenerations(0).getYaml();
+    return new ReadGeneration.Settings(
+        AlertSettings.of(newest, kind),
+        PlacementSettings.of(newest, kind),
+        kind.runsInConnect(),
+        digest(stored));
+  }
+
+  private List<ReadGeneration> read(StoredDefinition definition) {
+    return definition.getGenerationsList().stream().map(one -> read(definition, one)).toList();
   }
 
   private ReadGeneration read(StoredDefinition definition, Generation generation) {
@@ -90,7 +134,7 @@ final class DefinitionReader {
           generation(definition, generation, yaml -> Definitions.readStored(yaml, reading.kind())),
           Optional.of(reading.family()),
           "",
-          AlertSettings.of(definition.getGenerations(0).getYaml(), reading.kind()));
+          settings(definition, reading.kind()));
     } catch (ConfigException e) {
       return new ReadGeneration(
           generation(definition, generation, yaml -> ""), Optional.empty(), e.getMessage());

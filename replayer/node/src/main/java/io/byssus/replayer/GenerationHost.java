@@ -3,9 +3,12 @@ package io.byssus.replayer;
 import io.byssus.clustermap.Lineage;
 import io.byssus.clustermap.Threads;
 import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.model.Formats;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.replayer.connect.WantedConnectors;
+import io.byssus.replayer.guard.ProcessGuard;
+import io.byssus.replayer.sleep.SleepHost;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
@@ -19,6 +22,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
@@ -36,29 +40,38 @@ final class GenerationHost implements AutoCloseable {
 
   private final Map<Integer, HostedGeneration> hosted = new ConcurrentSkipListMap<>();
   private final ExecutorService threads = Threads.perTask("generation");
-  private final Predicate<String> connectorsGone;
-  private final Supplier<Lineage> lineage;
-  private final Duration settle;
+  private final Shared shared;
   private volatile List<ReadGeneration> known = List.of();
 
   /**
-   * Runs nothing yet.
+   * What the generations share.
    *
    * @param connectorsGone whether no connector of an owner is left, see {@link
    *     ReadGeneration#connectorOwner}
+   * @param format the cluster's format
    */
-  GenerationHost(
+  record Shared(
       Predicate<String> connectorsGone,
       Supplier<Lineage> lineage,
+      IntSupplier format,
       Duration settle,
-      MeterRegistry metrics) {
-    this.connectorsGone = connectorsGone;
-    this.lineage = lineage;
-    this.settle = settle;
+      SleepHost sleep,
+      ProcessGuard guard) {}
+
+  /** Runs nothing yet. */
+  GenerationHost(Shared shared, MeterRegistry metrics) {
+    this.shared = shared;
     generations("known", h -> h.hosted.size(), metrics);
     generations(
         "running",
-        h -> h.hosted.values().stream().filter(g -> g.connectors().isPresent()).count(),
+        h ->
+            h.hosted.values().stream()
+                .filter(g -> g.connectors().isPresent() || g.isAsleep())
+                .count(),
+        metrics);
+    generations(
+        "asleep",
+        h -> h.hosted.values().stream().filter(HostedGeneration::isAsleep).count(),
         metrics);
     generations(
         "frozen", h -> h.known.stream().filter(g -> g.frozen() && !g.removing()).count(), metrics);
@@ -72,15 +85,27 @@ final class GenerationHost implements AutoCloseable {
     Gauge.builder("byssus.replayer.generations", this, count)
         .description(
             "Generations of definitions, by state: known (all that this replayer has loaded),"
-                + " running (those that it runs) or frozen (those that do not run after a log"
-                + " recovery or restore)")
+                + " running (those that it runs, awake or asleep), asleep, or frozen (those that do"
+                + " not run after a log recovery or restore)")
         .tag("state", state)
         .register(metrics);
   }
 
   /** Begins what is due for these generations, which are all that there are; returns at once. */
-  void follow(List<ReadGeneration> generations, Function<ReadGeneration, ReplayerContext> context) {
+  void follow(
+      List<ReadGeneration> generations,
+      Function<ReadGeneration, Hosting> placement,
+      Function<ReadGeneration, ReplayerContext> context) {
     known = generations;
+    shared.guard().follow(generations.stream().map(ReadGeneration::generation).toList());
+    var surroundings =
+        new HostedGeneration.Surroundings(
+            context,
+            this::hasNoConnectors,
+            shared.lineage(),
+            shared.settle(),
+            () -> shared.format().getAsInt() >= Formats.PLACEMENT,
+            threads);
     Set<Integer> numbers = new HashSet<>();
     for (ReadGeneration generation : generations) {
       numbers.add(generation.number());
@@ -90,9 +115,10 @@ final class GenerationHost implements AutoCloseable {
               number ->
                   new HostedGeneration(
                       generation,
-                      new HostedGeneration.Surroundings(
-                          context, this::hasNoConnectors, lineage, settle, threads)))
-          .follow(generation);
+                      surroundings,
+                      shared.sleep().newGeneration(number, threads),
+                      shared.guard().of(number)))
+          .follow(generation, placement.apply(generation));
     }
     hosted.forEach(
         (number, generation) -> {
@@ -128,6 +154,11 @@ final class GenerationHost implements AutoCloseable {
     Set<String> paused = new HashSet<>();
     int newest = 0;
     for (ReadGeneration generation : known) {
+      newest =
+          Integer.compareUnsigned(generation.number(), newest) > 0 ? generation.number() : newest;
+      if (generation.family().isPresent() && !generation.settings().runsInConnect()) {
+        continue;
+      }
       (generation.removing() ? removing : live).add(generation.connectorOwner());
       if (generation.family().isEmpty()) {
         // Whether it has connectors of its own is not known here.
@@ -139,8 +170,6 @@ final class GenerationHost implements AutoCloseable {
       } else if (!generation.removing() && !generation.frozen()) {
         paused.add(generation.connectorOwner());
       }
-      newest =
-          Integer.compareUnsigned(generation.number(), newest) > 0 ? generation.number() : newest;
     }
     removing.removeAll(live);
     frozen.removeAll(notFrozen);
@@ -165,10 +194,13 @@ final class GenerationHost implements AutoCloseable {
 
   /** Whether none is left that goes with a generation. */
   private boolean hasNoConnectors(ReadGeneration generation) {
+    if (!generation.settings().runsInConnect()) {
+      return true;
+    }
     String owner = generation.connectorOwner();
-    boolean shared =
+    boolean inUse =
         known.stream().anyMatch(one -> !one.removing() && one.connectorOwner().equals(owner));
-    return shared || connectorsGone.test(owner);
+    return inUse || shared.connectorsGone().test(owner);
   }
 
   private double failedParts() {
@@ -199,5 +231,7 @@ final class GenerationHost implements AutoCloseable {
           cutOff);
     }
     threads.shutdownNow();
+    shared.sleep().close();
+    shared.guard().stopping();
   }
 }

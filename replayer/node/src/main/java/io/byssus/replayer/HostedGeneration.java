@@ -2,15 +2,13 @@ package io.byssus.replayer;
 
 import io.byssus.clustermap.Backoff;
 import io.byssus.clustermap.Lineage;
-import io.byssus.clustermap.health.DefinitionHealth;
-import io.byssus.clustermap.health.PartStates;
 import io.byssus.definitions.family.GenerationRun;
-import io.byssus.definitions.family.PartFailureException;
 import io.byssus.definitions.family.ReplayerContext;
-import io.byssus.definitions.family.TakeOverRequiredException;
 import io.byssus.proto.definitions.v1.PartStatus.Reason;
-import io.byssus.proto.definitions.v1.PartStatus.Role;
 import io.byssus.proto.internal.v1.GenerationReport;
+import io.byssus.replayer.guard.GenerationGuard;
+import io.byssus.replayer.sleep.GenerationSleep;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -23,34 +21,38 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One generation in this process: started, closed and removed, a step at a time and each on a
- * thread of its own, so that none waits for another. What fails is tried again after growing
- * pauses. Thread-safe.
+ * Starts, closes and removes one generation in this process. It takes one step at a time, each on
+ * its own thread, so that no generation waits for another. A step that fails is retried with a
+ * back-off. Thread-safe.
  */
 final class HostedGeneration {
   private static final Logger log = LoggerFactory.getLogger(HostedGeneration.class);
   private static final Duration FIRST_PAUSE = Duration.ofMillis(500);
   private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
-  private static final String FENCED =
-      "nothing runs, because another cluster owns this cluster's outside objects; see 'byssus admin"
-          + " status'";
+
+  /** How long the local state is kept after a move, in case the generation returns. */
+  private static final Duration STATE_RETENTION = Duration.ofMinutes(30);
+
+  private static final StepFailure QUEUED =
+      new StepFailure(Reason.NOT_STARTED, "it waits for other definitions to finish starting");
 
   private final Surroundings surroundings;
+  private final GenerationSleep sleep;
+  private final GenerationGuard guard;
   private final Backoff pauses = new Backoff(FIRST_PAUSE, LONGEST_PAUSE);
-  private final PartRates rates = new PartRates();
-  private final HourlyIncrease deadLetters = new HourlyIncrease();
-  private final RepeatedFailures failures = new RepeatedFailures();
+  private final GenerationReporter reporter;
   private final int connectionRevision;
   private ReadGeneration read;
+  private Hosting hosting = Hosting.NONE;
+  private long hostedAt = System.nanoTime();
+  private boolean mayHaveState = true;
   private Optional<GenerationRun> run = Optional.empty();
   private Optional<GenerationRun> monitor = Optional.empty();
   private boolean runsPaused;
-  private PausedReport lastReport = PausedReport.NEVER_RAN;
   private boolean monitored;
   private Lineage lineage;
-  private String failure = "";
-  private Reason failureReason = Reason.GENERATION_FAILED;
-  private String takeOverReason = "";
+  private Optional<StepFailure> failure = Optional.empty();
+  private boolean queued;
   private boolean busy;
   private boolean ended;
   private boolean removedOnce;
@@ -65,6 +67,7 @@ final class HostedGeneration {
    * @param lineage the cluster's current lineage
    * @param settle how long after the first removal of a generation it is removed again: by then
    *     every other replayer has heard of it, and writes nothing more
+   * @param maySleep whether the cluster's format permits sleep
    * @param threads where steps are done
    */
   record Surroundings(
@@ -72,6 +75,7 @@ final class HostedGeneration {
       Predicate<ReadGeneration> connectorsGone,
       Supplier<Lineage> lineage,
       Duration settle,
+      Supplier<Boolean> maySleep,
       Executor threads) {}
 
   @FunctionalInterface
@@ -79,23 +83,33 @@ final class HostedGeneration {
     void take() throws Exception;
   }
 
-  HostedGeneration(ReadGeneration read, Surroundings surroundings) {
+  HostedGeneration(
+      ReadGeneration read,
+      Surroundings surroundings,
+      GenerationSleep sleep,
+      GenerationGuard guard) {
     this.read = read;
     this.connectionRevision = read.generation().connection().revision();
     this.surroundings = surroundings;
+    this.sleep = sleep;
+    this.guard = guard;
+    this.reporter = new GenerationReporter(sleep, connectionRevision);
     this.lineage = surroundings.lineage().get();
   }
 
-  /**
-   * Takes note of a newer state. Other connection settings end it, so that its host restarts it.
-   */
-  synchronized void follow(ReadGeneration newest) {
-    if (newest.generation().paused() != read.generation().paused()) {
+  /** Takes a newer state. Other connection settings end it, so that its host restarts it. */
+  synchronized void follow(ReadGeneration newest, Hosting placed) {
+    if (newest.generation().paused() != read.generation().paused() || placed != hosting) {
       // Neither the error nor the back-off of an earlier start applies.
-      failure = "";
+      failure = Optional.empty();
       notBefore = removedOnce ? notBefore : System.nanoTime();
     }
     read = newest;
+    hosting = placed;
+    if (placed != Hosting.NONE) {
+      hostedAt = System.nanoTime();
+      mayHaveState = true;
+    }
     if (!ended && newest.generation().connection().revision() != connectionRevision) {
       end();
     }
@@ -110,7 +124,7 @@ final class HostedGeneration {
 
   /** Whether it was ended, and nothing runs here any more. */
   synchronized boolean over() {
-    return ended && !busy && run.isEmpty() && monitor.isEmpty();
+    return ended && !busy && run.isEmpty() && monitor.isEmpty() && !sleep.isAsleep();
   }
 
   /** Waits until it is over; false where it is not by this {@link System#nanoTime}. */
@@ -118,7 +132,7 @@ final class HostedGeneration {
     for (long left = end - System.nanoTime(); !over() && left > 0; left = end - System.nanoTime()) {
       step();
       // Ended by the end of a step, or by the pause after one that failed.
-      TimeUnit.NANOSECONDS.timedWait(this, Math.min(left, FIRST_PAUSE.toNanos()));
+      TimeUnit.NANOSECONDS.timedWait(this, over() ? 0 : Math.min(left, FIRST_PAUSE.toNanos()));
     }
     return over();
   }
@@ -146,57 +160,82 @@ final class HostedGeneration {
 
   private Optional<Step> due() {
     // A clone has the original's id, and possibly its Kafka, so even a reader would disturb it.
-    boolean active = !ended && !lineage.fenced();
-    boolean runs = active && read.runs();
+    boolean active = !ended && !lineage.fenced() && hosting != Hosting.NONE;
+    boolean runs = active && read.runs() && guard.mayRun();
+    boolean sleeps = runs && read.canSleep() && surroundings.maySleep().get();
+    queued = false;
+    if (read.generation().paused() && sleep.isAsleep()) {
+      reporter.pausing(sleep.sleepingReport());
+    }
+    if (!sleeps) {
+      sleep.stop();
+    }
     if (run.isPresent()) {
-      return runs && runsPaused == read.generation().paused()
-          ? Optional.empty()
-          : Optional.of(this::close);
+      if (!runs || runsPaused != read.generation().paused()) {
+        return Optional.of(this::close);
+      }
+      GenerationSleep.Subject subject = subject();
+      return when(sleeps && sleep.maySleep(subject, run.get()), () -> fallAsleep(subject));
     }
     if (monitor.isPresent() && (!active || runs)) {
       return Optional.of(this::closeMonitor);
     }
+    if (runs && read.family().isPresent()) {
+      boolean starts = !sleeps || sleep.mustStart(subject());
+      queued = !starts && !sleep.isAsleep();
+      return when(starts, this::start);
+    }
+    guard.stopped(read.generation().paused() || read.removing());
+    if (hosting == Hosting.NONE && mayHaveState && !ended && !lineage.fenced()) {
+      boolean expired = System.nanoTime() - hostedAt > STATE_RETENTION.toNanos();
+      return when(expired || read.removing(), this::deleteLocalState);
+    }
     if (!active || removed || read.family().isEmpty()) {
       return Optional.empty();
-    }
-    if (runs) {
-      return Optional.of(this::start);
     }
     if (!monitored) {
       return Optional.of(this::startMonitor);
     }
-    return read.removing() && surroundings.connectorsGone().test(read)
-        ? Optional.of(this::remove)
-        : Optional.empty();
+    return when(read.removing() && surroundings.connectorsGone().test(read), this::remove);
+  }
+
+  private static Optional<Step> when(boolean due, Step step) {
+    return due ? Optional.of(step) : Optional.empty();
+  }
+
+  private GenerationSleep.Subject subject() {
+    ReadGeneration now = read;
+    return new GenerationSleep.Subject(
+        now.generation(),
+        now.family().orElseThrow(),
+        now.settings().digest(),
+        hosting == Hosting.PRIMARY,
+        () -> context(now));
+  }
+
+  private ReplayerContext context(ReadGeneration now) {
+    return surroundings.context().apply(now);
   }
 
   private void take(Step step) {
-    String problem = "";
-    String reason = "";
-    Reason code = Reason.GENERATION_FAILED;
+    Optional<StepFailure> failed = Optional.empty();
     try {
       step.take();
-    } catch (TakeOverRequiredException e) {
-      reason = e.getMessage();
     } catch (Exception | LinkageError e) {
-      problem = e.toString();
-      if (e instanceof PartFailureException known) {
-        problem = known.getMessage();
-        code = known.reason();
+      failed = Optional.of(StepFailure.of(e));
+      if (!failed.get().awaitsTakeOver()) {
+        log.warn(
+            "Failed to start, stop or remove a definition's generation: generation={}", name(), e);
       }
-      log.warn(
-          "Failed to start, stop or remove a definition's generation: generation={}", name(), e);
     }
     synchronized (this) {
       busy = false;
       notifyAll();
-      failure = problem;
-      failureReason = code;
-      takeOverReason = reason;
-      if (!reason.isEmpty()) {
-        notBefore = System.nanoTime() + LONGEST_PAUSE.toNanos();
-      } else if (!problem.isEmpty()) {
-        notBefore = System.nanoTime() + pauses.nextNanos();
+      failure = failed;
+      if (failed.isPresent()) {
+        notBefore =
+            System.nanoTime()
+                + (failed.get().awaitsTakeOver() ? LONGEST_PAUSE.toNanos() : pauses.nextNanos());
       }
     }
   }
@@ -204,8 +243,7 @@ final class HostedGeneration {
   private void start() {
     ReadGeneration now = read();
     log.info("Starting a definition: generation={}", name());
-    GenerationRun started =
-        now.family().orElseThrow().start(now.generation(), surroundings.context().apply(now));
+    GenerationRun started = now.family().orElseThrow().start(now.generation(), context(now));
     synchronized (this) {
       run = Optional.of(started);
       runsPaused = now.generation().paused();
@@ -213,20 +251,27 @@ final class HostedGeneration {
     }
   }
 
-  private void close() throws Exception {
-    log.info("Stopping a definition: generation={}", name());
-    Optional<GenerationRun> closed;
-    synchronized (this) {
-      closed = run;
-    }
-    PausedReport last = PausedReport.NEVER_RAN;
-    try (GenerationRun ending = closed.orElseThrow()) {
-      if (read().generation().paused()) {
-        last = new PausedReport(ending.report().getPartsList(), System.nanoTime());
-      }
+  private void fallAsleep(GenerationSleep.Subject subject) {
+    log.info("Putting an idle definition to sleep: generation={}", name());
+    try {
+      sleep.fallAsleep(subject, run());
     } finally {
       synchronized (this) {
-        lastReport = last;
+        run = Optional.empty();
+      }
+    }
+  }
+
+  private void close() {
+    log.info("Stopping a definition: generation={}", name());
+    try (GenerationRun ending = run()) {
+      reporter.pausing(
+          read().generation().paused()
+              ? sleep.awakeReport(Optional.of(ending.report()))
+              : Optional.empty());
+    } finally {
+      synchronized (this) {
+        sleep.stop();
         run = Optional.empty();
       }
     }
@@ -235,7 +280,7 @@ final class HostedGeneration {
   private void startMonitor() {
     ReadGeneration now = read();
     Optional<GenerationRun> started =
-        now.family().orElseThrow().monitor(now.generation(), surroundings.context().apply(now));
+        now.family().orElseThrow().monitor(now.generation(), context(now));
     synchronized (this) {
       monitor = started;
       monitored = true;
@@ -255,7 +300,8 @@ final class HostedGeneration {
   private void remove() {
     ReadGeneration now = read();
     log.info("Removing the data of a definition's generation: generation={}", name());
-    now.family().orElseThrow().remove(now.generation(), surroundings.context().apply(now));
+    now.family().orElseThrow().remove(now.generation(), context(now));
+    sleep.forget();
     synchronized (this) {
       removed = removedOnce;
       removedOnce = true;
@@ -263,8 +309,20 @@ final class HostedGeneration {
     }
   }
 
+  private void deleteLocalState() throws IOException {
+    ReadGeneration now = read();
+    LocalState.delete(now.generation(), context(now));
+    synchronized (this) {
+      mayHaveState = hosting != Hosting.NONE;
+    }
+  }
+
   private synchronized ReadGeneration read() {
     return read;
+  }
+
+  private synchronized GenerationRun run() {
+    return run.orElseThrow();
   }
 
   private String name() {
@@ -289,62 +347,38 @@ final class HostedGeneration {
     }
   }
 
-  /**
-   * Whether there is something to report. What is being removed and is of a kind that is not known
-   * here never ran here: its end must not wait for this process.
-   */
-  synchronized boolean concerned() {
-    return !read.removing() || read.family().isPresent();
+  boolean isAsleep() {
+    return sleep.isAsleep();
   }
 
-  /** How it goes. */
+  /**
+   * Whether there is something to report. A removal must not wait for a process that does not know
+   * the generation's kind, because it never ran there.
+   */
+  synchronized boolean concerned() {
+    return hosting == Hosting.NONE
+        ? run.isPresent() || guard.suspicion().isPresent()
+        : !read.removing() || read.family().isPresent();
+  }
+
   GenerationReport report() {
-    Optional<GenerationRun> running;
-    GenerationReport.Builder report = GenerationReport.newBuilder();
-    String problem;
-    Reason reason;
+    GenerationReporter.Snapshot now;
     synchronized (this) {
-      running = run.or(() -> monitor);
-      problem = read.problem().isEmpty() ? failure : read.problem();
-      reason = read.problem().isEmpty() ? failureReason : Reason.GENERATION_FAILED;
-      if (read.generation().paused() && run.isEmpty() && !read.removing()) {
-        report.addAllParts(lastReport.parts(System.nanoTime()));
-      }
-      if (lineage.fenced()) {
-        problem = FENCED;
-        reason = Reason.FENCED;
-      } else if (!takeOverReason.isEmpty()) {
-        report.addParts(
-            PartStates.failing(
-                DefinitionHealth.TAKE_OVER_PART,
-                Role.AUXILIARY,
-                Reason.TAKE_OVER_REQUIRED,
-                takeOverReason));
-      }
-      report.setRemoved(removed).putAllAlertLimits(read.alertLimits());
+      boolean runs = run.isPresent() || (read.runs() && !lineage.fenced());
+      now = new GenerationReporter.Snapshot(read, run.or(() -> monitor), runs, problem(), removed);
     }
-    try {
-      running.map(GenerationRun::report).ifPresent(report::mergeFrom);
-      running
-          .filter(any -> connectionRevision != 0)
-          .ifPresent(
-              one ->
-                  report
-                      .setConnectionRevision(connectionRevision)
-                      .setConnectionCheck(one.connectionCheck()));
-      report.setRecentDeadLetters(
-          deadLetters.update(
-              () -> running.map(GenerationRun::deadLetters).orElse(0L), System.nanoTime()));
-    } catch (RuntimeException e) {
-      problem = "failed to determine the definition's status: " + e;
+    return reporter.report(now);
+  }
+
+  private Optional<StepFailure> problem() {
+    if (lineage.fenced()) {
+      return Optional.of(StepFailure.FENCED);
+    } else if (!read.problem().isEmpty()) {
+      return Optional.of(new StepFailure(Reason.GENERATION_FAILED, read.problem()));
     }
-    if (!problem.isEmpty()) {
-      report.addParts(PartStates.failing("definition", Role.AUXILIARY, reason, problem));
-    }
-    if (!read().generation().paused()) {
-      failures.addTo(report, System.nanoTime());
-    }
-    rates.addTo(report, System.nanoTime());
-    return ReportLimits.keep(report.setGeneration(read().number()));
+    return guard
+        .suspicion()
+        .map(why -> new StepFailure(Reason.CRASH_SUSPECT, why))
+        .or(() -> queued ? Optional.of(QUEUED) : failure);
   }
 }

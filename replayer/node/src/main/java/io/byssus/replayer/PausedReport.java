@@ -5,6 +5,7 @@ import io.byssus.clustermap.health.SkippedChanges;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.definitions.v1.PartStatus.Reason;
 import io.byssus.proto.definitions.v1.PartStatus.Role;
+import io.byssus.proto.internal.v1.GenerationReport;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -15,6 +16,11 @@ import java.util.concurrent.TimeUnit;
  */
 record PausedReport(List<PartStatus> last, long closedNanos) {
   static final PausedReport NEVER_RAN = new PausedReport(List.of(), 0);
+
+  /** The parts of a report that is made now. */
+  static PausedReport of(GenerationReport report) {
+    return new PausedReport(report.getPartsList(), System.nanoTime());
+  }
 
   /**
    * The parts during a pause. They keep the warnings about skipped changes, and their freshness

@@ -1,5 +1,6 @@
 package io.byssus.replayer;
 
+import io.byssus.definitions.family.Plugins;
 import java.io.IOException;
 import java.net.MalformedURLException;
 import java.net.URL;
@@ -16,22 +17,20 @@ import java.util.stream.Stream;
 /**
  * Classes of others that definitions name, in a folder for plug-ins: in a jar, or in a folder with
  * their jar and those that it needs. Thread-safe.
- *
- * @param <T> the interface that they implement
  */
-public final class PluginClasses<T> {
+public final class PluginClasses implements Plugins {
   private final Optional<Path> folder;
-  private final Class<T> type;
-  private final Map<String, Class<? extends T>> classes = new ConcurrentHashMap<>();
+  private final Map<Named, Class<?>> classes = new ConcurrentHashMap<>();
+
+  private record Named(Class<?> type, String name) {}
 
   /**
    * Reads nothing yet.
    *
    * @param folder empty: there is none
    */
-  public PluginClasses(Optional<Path> folder, Class<T> type) {
+  public PluginClasses(Optional<Path> folder) {
     this.folder = folder;
-    this.type = type;
   }
 
   /** Has the interface, and nothing else than Java itself, of all that runs here. */
@@ -49,15 +48,14 @@ public final class PluginClasses<T> {
     }
   }
 
-  /**
-   * A new instance of a class.
-   *
-   * @throws IllegalArgumentException where there is none; the message names the reason and the next
-   *     step
-   */
-  public T make(String name) {
+  @Override
+  public <T> T create(Class<T> type, String name) {
     try {
-      return classes.computeIfAbsent(name, this::find).getDeclaredConstructor().newInstance();
+      return type.cast(
+          classes
+              .computeIfAbsent(new Named(type, name), any -> find(type, name))
+              .getDeclaredConstructor()
+              .newInstance());
     } catch (ReflectiveOperationException | LinkageError e) {
       throw new IllegalArgumentException(
           "class "
@@ -69,17 +67,17 @@ public final class PluginClasses<T> {
     }
   }
 
-  private Class<? extends T> find(String name) {
+  private Class<?> find(Class<?> type, String name) {
     Path plugins = folder(folder, name);
     try (Stream<Path> entries = Files.list(plugins)) {
       for (Path entry : entries.sorted().toList()) {
-        Optional<Class<?>> found = find(name, jars(entry));
+        Optional<Class<?>> found = find(type, name, jars(entry));
         if (found.isPresent()) {
           if (!type.isAssignableFrom(found.get())) {
             throw new IllegalArgumentException(
                 "class " + name + " does not implement " + type.getName());
           }
-          return found.get().asSubclass(type);
+          return found.get();
         }
       }
     } catch (IOException e) {
@@ -89,7 +87,7 @@ public final class PluginClasses<T> {
         "class " + name + " is not in any jar in " + plugins + ": add its jar on every replayer");
   }
 
-  private Optional<Class<?>> find(String name, List<URL> jars) {
+  private static Optional<Class<?>> find(Class<?> type, String name, List<URL> jars) {
     if (jars.isEmpty()) {
       return Optional.empty();
     }

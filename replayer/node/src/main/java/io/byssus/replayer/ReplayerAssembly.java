@@ -7,6 +7,8 @@ import io.byssus.definitions.family.Family;
 import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.replayer.connect.ConnectHost;
 import io.byssus.replayer.connect.WorkerCallService;
+import io.byssus.replayer.guard.ProcessGuard;
+import io.byssus.replayer.sleep.SleepHost;
 import io.byssus.runtime.ForwardRequestId;
 import io.byssus.runtime.GrpcListener;
 import io.byssus.runtime.membership.NodeLease;
@@ -21,6 +23,7 @@ final class ReplayerAssembly implements NodeRuntime.Assembly {
 
   private final ReplayerConfig config;
   private final List<Family> families;
+  private volatile DefinitionLoop definitions;
 
   ReplayerAssembly(ReplayerConfig config, List<Family> families) {
     this.config = config;
@@ -39,18 +42,33 @@ final class ReplayerAssembly implements NodeRuntime.Assembly {
     node.closeAtStop("listener", node.listen(services));
     ClientHost client =
         node.closeAtStop("client", new ClientHost(node.security().clientDirectory()));
+    var placement = new LocalPlacement(config.labels(), config.reservedFor());
+    var guard =
+        new ProcessGuard(
+            config.caches().resolve("crashes"),
+            () -> new PluginClasses(config.plugins()),
+            this::stepGenerations);
     GenerationHost generations =
         new GenerationHost(
-            connect::gone, () -> Lineage.of(map.current()), GenerationHost.SETTLE, metrics);
+            new GenerationHost.Shared(
+                connect::gone,
+                () -> Lineage.of(map.current()),
+                () -> map.current().format(),
+                GenerationHost.SETTLE,
+                new SleepHost(config.sleepAfter(), this::stepGenerations),
+                guard),
+            metrics);
     OperationHost operations = node.closeAtStop("operations", new OperationHost());
-    DefinitionLoop definitions =
+    definitions =
         new DefinitionLoop(
             new DefinitionLoop.Dependencies(
                 config,
                 map::current,
                 new DefinitionReader(controlPlane, families),
                 client,
+                placement,
                 generations,
+                guard,
                 operations,
                 connect,
                 node.readiness(),
@@ -62,11 +80,15 @@ final class ReplayerAssembly implements NodeRuntime.Assembly {
             UUID.randomUUID().toString(),
             // The revision is read first, so that the reports are never older than it.
             heartbeat ->
-                heartbeat
-                    .setDefinitionsRevision(definitions.followed())
-                    .addAllGenerations(generations.reports())
-                    .addAllOperations(operations.reports()),
+                placement.addTo(
+                    heartbeat
+                        .setDefinitionsRevision(definitions.followed())
+                        .addAllGenerations(generations.reports())
+                        .addAllOperations(operations.reports())),
             answer -> {
+              if (placement.follow(answer)) {
+                definitions.wakeUp();
+              }
               definitions.changedTo(answer.getDefinitionsRevision());
               operations.follow(answer.getOperationsList());
             });
@@ -78,5 +100,10 @@ final class ReplayerAssembly implements NodeRuntime.Assembly {
     definitions.start(lease::wakeUp);
     node.closeAtStop("definitions", definitions);
     node.closeAtStop("map listener", map.listen(image -> definitions.wakeUp()));
+  }
+
+  /** Only called for a generation, and so after the loop has started. */
+  private void stepGenerations() {
+    definitions.wakeUp();
   }
 }

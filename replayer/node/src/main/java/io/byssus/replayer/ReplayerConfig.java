@@ -6,6 +6,7 @@ import io.byssus.runtime.config.Section;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.node.NodeConfig;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,7 +15,7 @@ import java.util.Optional;
  * A replayer's configuration.
  *
  * @param nodeId its name in the cluster
- * @param labels what operators want to know of it, such as its zone
+ * @param labels what definitions can select it by, such as its zone or team
  * @param process where it listens
  * @param controlPlane the control plane's members
  * @param kafka how to reach Kafka
@@ -25,6 +26,8 @@ import java.util.Optional;
  * @param secrets a folder with a file for each secret, the only place where {@code ${file:…}}
  *     reads; empty: there are none
  * @param history a folder with events that topics have no more; empty: there is none
+ * @param reservedFor the key of the label that a definition must select to run here
+ * @param sleepAfter how long a definition must have had no input before it sleeps
  */
 public record ReplayerConfig(
     String nodeId,
@@ -35,7 +38,9 @@ public record ReplayerConfig(
     Optional<Path> data,
     Optional<Path> plugins,
     Optional<Path> secrets,
-    Optional<Path> history)
+    Optional<Path> history,
+    Optional<String> reservedFor,
+    Duration sleepAfter)
     implements NodeConfig {
   private static final HostPort LISTEN = new HostPort("127.0.0.1", 7404);
   private static final HostPort METRICS = new HostPort("127.0.0.1", 9404);
@@ -53,31 +58,52 @@ public record ReplayerConfig(
 
   /** Reads the settings from the root of a file. */
   public static ReplayerConfig read(Section r) {
-    return new ReplayerConfig(
-        r.string("node-id").about("the name of this process, unique in the cluster").required(),
-        r.properties("labels")
-            .about("key-value labels that describe this node; informational only")
-            .orElse(Map.of()),
-        ProcessConfig.read(r, LISTEN, METRICS),
-        NodeConfig.readControlPlane(r),
-        NodeConfig.readKafka(r),
-        r.path("data")
-            .about("a directory for local caches, including a copy of the cluster map")
-            .optional(),
-        r.path("plugins")
-            .about(
-                "the directory of the Kafka Connect connectors, jars and Protobuf descriptors that"
-                    + " definitions use; its contents must be the same on every replayer")
-            .optional(),
-        r.path("secrets")
-            .about(
-                "the directory of the secrets, such as passwords, that definitions refer to, with"
-                    + " one file per secret; its contents must be the same on every replayer")
-            .optional(),
-        r.path("history")
-            .about(
-                "the directory of files with past events, which a Signal can read in addition to"
-                    + " its Kafka topics")
-            .optional());
+    var config =
+        new ReplayerConfig(
+            r.string("node-id").about("the name of this process, unique in the cluster").required(),
+            r.properties("labels")
+                .about(
+                    "key-value labels that describe this node, by which a definition's placement"
+                        + " can select it")
+                .orElse(Map.of()),
+            ProcessConfig.read(r, LISTEN, METRICS),
+            NodeConfig.readControlPlane(r),
+            NodeConfig.readKafka(r),
+            r.path("data")
+                .about("a directory for local caches, including a copy of the cluster map")
+                .optional(),
+            r.path("plugins")
+                .about(
+                    "the directory of the Kafka Connect connectors, jars and Protobuf descriptors"
+                        + " that definitions use; its contents must be the same on every replayer")
+                .optional(),
+            r.path("secrets")
+                .about(
+                    "the directory of the secrets, such as passwords, that definitions refer to,"
+                        + " with one file per secret; its contents must be the same on every"
+                        + " replayer")
+                .optional(),
+            r.path("history")
+                .about(
+                    "the directory of files with past events, which a Signal can read in addition"
+                        + " to its Kafka topics")
+                .optional(),
+            r.string("reserved-for")
+                .about(
+                    "the key of one of the labels; only definitions whose placement selects that"
+                        + " label run on this replayer")
+                .optional(),
+            r.duration("sleep-after", Duration.ofSeconds(1), Duration.ofDays(7))
+                .about("how long a definition must have had no input before it sleeps")
+                .orElse(Duration.ofMinutes(5)));
+    config
+        .reservedFor
+        .filter(key -> !config.labels.containsKey(key))
+        .ifPresent(
+            key ->
+                r.problem(
+                    "reserved-for",
+                    "is '" + key + "', but there is no such label; add it to 'labels'"));
+    return config;
   }
 }

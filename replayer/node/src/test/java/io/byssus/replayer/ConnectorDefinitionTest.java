@@ -51,7 +51,9 @@ class ConnectorDefinitionTest {
               Optional.empty(),
               Optional.of(plugins),
               Optional.empty(),
-              Optional.empty());
+              Optional.empty(),
+              Optional.empty(),
+              Duration.ofMinutes(5));
       ReplayerAssembly replayer = new ReplayerAssembly(config, List.of(new ConnectorFamily()));
       controlPlane.store("Connector", "count", 1, GenerationState.SERVING, yaml("old"));
       try (NodeRuntime node = new NodeRuntime().start(replayer)) {

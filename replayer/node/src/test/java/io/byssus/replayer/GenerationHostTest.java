@@ -8,10 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.byssus.clustermap.Lineage;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.model.Formats;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.definitions.v1.PartStatus.State;
 import io.byssus.proto.internal.v1.GenerationReport;
+import io.byssus.replayer.guard.ProcessGuard;
+import io.byssus.replayer.sleep.SleepHost;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -28,11 +32,16 @@ class GenerationHostTest {
   private final ScriptedFamily family = new ScriptedFamily();
   private final Set<String> connectorsLeft = ConcurrentHashMap.newKeySet();
   private volatile Lineage lineage = new Lineage("id", List.of(), List.of(), false, false);
+  private volatile Hosting hosting = Hosting.PRIMARY;
   private final GenerationHost host =
       new GenerationHost(
-          owner -> !connectorsLeft.contains(owner),
-          () -> lineage,
-          Duration.ofMillis(50),
+          new GenerationHost.Shared(
+              owner -> !connectorsLeft.contains(owner),
+              () -> lineage,
+              () -> Formats.HIGHEST,
+              Duration.ofMillis(50),
+              new SleepHost(Duration.ofMinutes(5), () -> {}),
+              new ProcessGuard(Path.of("no-such-journal"), () -> null, () -> {})),
           new SimpleMeterRegistry());
 
   @AfterEach
@@ -55,7 +64,7 @@ class GenerationHostTest {
         .pollInterval(Duration.ofMillis(10))
         .until(
             () -> {
-              host.follow(List.of(all), generation -> null);
+              host.follow(List.of(all), generation -> hosting, generation -> null);
               return done.call();
             });
   }
@@ -77,6 +86,18 @@ class GenerationHostTest {
     assertTrue(report(2).getReady());
     family.broken.clear();
     followUntil(() -> family.running.contains(1) && report(1).getReady(), first, second);
+  }
+
+  @Test
+  void aGenerationRunsAndIsReportedOnlyWhileItIsPlacedHere() {
+    ReadGeneration only = generation(1, GenerationState.SERVING);
+    for (Hosting placed : List.of(Hosting.PRIMARY, Hosting.SECONDARY)) {
+      hosting = placed;
+      followUntil(() -> family.running.contains(1) && report(1).getReady(), only);
+      hosting = Hosting.NONE;
+      followUntil(() -> family.running.isEmpty() && host.reports().isEmpty(), only);
+    }
+    assertEquals(Map.of(), family.removals);
   }
 
   @Test
@@ -215,7 +236,7 @@ class GenerationHostTest {
     connectorsLeft.add("4");
     ReadGeneration removing = generation(4, GenerationState.REMOVING);
     followUntil(() -> family.running.isEmpty(), removing);
-    host.follow(List.of(removing), generation -> null);
+    host.follow(List.of(removing), generation -> hosting, generation -> null);
     assertTrue(family.removals.isEmpty());
     assertEquals(Set.of("4"), host.connectors().removing());
     connectorsLeft.clear();
@@ -233,7 +254,7 @@ class GenerationHostTest {
     assertEquals("6", host.connectors().running().get("jdbc").get("c").get("generation"));
     // After a rollback.
     ReadGeneration kept = generation(6, GenerationState.KEPT);
-    host.follow(List.of(five, kept), generation -> null);
+    host.follow(List.of(five, kept), generation -> hosting, generation -> null);
     assertEquals("5", host.connectors().running().get("jdbc").get("c").get("generation"));
     // The connector lives on without the later one.
     connectorsLeft.add("jdbc");

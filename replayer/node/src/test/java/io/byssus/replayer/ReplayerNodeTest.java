@@ -44,7 +44,9 @@ class ReplayerNodeTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            Optional.empty());
+            Optional.empty(),
+            Optional.empty(),
+            Duration.ofMinutes(5));
     return new NodeRuntime().start(new ReplayerAssembly(config, List.of(family)));
   }
 

@@ -72,6 +72,11 @@ public final class SignalsFamily implements TableFamily {
   }
 
   @Override
+  public boolean canSleep(RunnableGeneration generation) {
+    return true;
+  }
+
+  @Override
   public List<Stage> stages(TableGeneration generation, Topics topics, ReplayerContext context) {
     return new SignalStages(topics, context).of(generation);
   }

@@ -7,11 +7,13 @@ import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.kafka.Topics;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
@@ -105,25 +107,7 @@ final class ResultRepairLoop implements AutoCloseable {
    * offset of each finished partition.
    */
   private void invalidateAfterSwitch(CacheInvalidation cache, Set<TopicPartition> assigned) {
-    List<GenerationDescription> all = generations.get();
-    long latest =
-        all.stream()
-            .flatMap(one -> one.keptUntil().stream())
-            .mapToLong(Instant::toEpochMilli)
-            .max()
-            .orElse(0);
-    boolean building =
-        all.stream()
-            .anyMatch(
-                g -> g.number() == names.generation() && g.state() == GenerationState.BUILDING);
-    if (latest == 0 || building) {
-      return;
-    }
-    Map<TopicPartition, Long> finished = topics.committed(switches(names));
-    Map<TopicPartition, OffsetAndMetadata> due = new HashMap<>();
-    assigned.stream()
-        .filter(one -> finished.getOrDefault(one, 0L) != latest)
-        .forEach(one -> due.put(one, new OffsetAndMetadata(latest)));
+    Map<TopicPartition, OffsetAndMetadata> due = dueInvalidations(topics, assigned);
     if (due.isEmpty()) {
       return;
     }
@@ -136,6 +120,43 @@ final class ResultRepairLoop implements AutoCloseable {
           topics.admin().alterConsumerGroupOffsets(switches(names), due).all(),
           "record that the cache was invalidated");
     }
+  }
+
+  /** The offsets that record the last switch, in those partitions in which it is not finished. */
+  private Map<TopicPartition, OffsetAndMetadata> dueInvalidations(
+      Topics opened, Collection<TopicPartition> partitions) {
+    List<GenerationDescription> all = generations.get();
+    long latest =
+        all.stream()
+            .flatMap(one -> one.keptUntil().stream())
+            .mapToLong(Instant::toEpochMilli)
+            .max()
+            .orElse(0);
+    boolean building =
+        all.stream()
+            .anyMatch(
+                g -> g.number() == names.generation() && g.state() == GenerationState.BUILDING);
+    if (latest == 0 || building) {
+      return Map.of();
+    }
+    Map<TopicPartition, Long> finished = opened.committed(switches(names));
+    Map<TopicPartition, OffsetAndMetadata> due = new HashMap<>();
+    partitions.stream()
+        .filter(one -> finished.getOrDefault(one, 0L) != latest)
+        .forEach(one -> due.put(one, new OffsetAndMetadata(latest)));
+    return due;
+  }
+
+  /**
+   * Whether a switch is unfinished, or there are dead letters. No record announces the request to
+   * replay those. Any thread may call it.
+   */
+  boolean mayHaveWork(Topics opened) {
+    List<TopicPartition> letters = opened.partitions(names.deadLetters());
+    return !opened.offsets(letters, OffsetSpec.earliest()).equals(opened.ends(letters))
+        || (target.invalidation().isPresent()
+            && !dueInvalidations(opened, history.all().stream().map(history::inKafka).toList())
+                .isEmpty());
   }
 
   @Override

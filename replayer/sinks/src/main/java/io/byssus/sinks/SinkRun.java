@@ -4,8 +4,10 @@ import com.google.common.base.Ticker;
 import io.byssus.clustermap.Threads;
 import io.byssus.clustermap.health.PartStates;
 import io.byssus.definitions.family.GenerationRun;
+import io.byssus.definitions.family.NextWork;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.definitions.family.WorkTopics;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.definitions.v1.PartStatus.Reason;
@@ -13,6 +15,7 @@ import io.byssus.proto.definitions.v1.PartStatus.Role;
 import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.replayer.OffsetBackup;
 import io.byssus.replayer.streams.StreamsRemoval;
+import io.byssus.runtime.kafka.Topics;
 import io.byssus.sinks.tracking.TrackerRun;
 import io.byssus.tables.TableKind.Trait;
 import io.byssus.tables.TableName;
@@ -32,6 +35,7 @@ final class SinkRun implements GenerationRun {
   private final SinkSpec spec;
   private final RowTargetSpec targetSpec;
   private final SinkGeneration own;
+  private final SinkInput input;
   private final SinkTarget target;
   private final OffsetBackup backup;
   private final ResultSink sink;
@@ -52,7 +56,7 @@ final class SinkRun implements GenerationRun {
     spec = own.spec();
     unmatched.addAll(spec.tables());
     names = own.names();
-    SinkInput input = SinkInput.of(spec, names, generation.inputs().get(spec.from()), context);
+    input = SinkInput.of(spec, names, generation.inputs().get(spec.from()), context);
     backup = new OffsetBackup(context.kafka(), context.clusterName(), names.group());
     var deadLetters =
         new DeadLetterTopic(
@@ -191,6 +195,27 @@ final class SinkRun implements GenerationRun {
 
   private static PartStatus unserved(String part, String why) {
     return PartStates.failing(part, Role.AUXILIARY, Reason.TARGET_FAILING, why).build();
+  }
+
+  @Override
+  public Optional<WorkTopics> workTopics(Topics topics) {
+    var work = new WorkTopics();
+    copy.ifPresent(run -> run.addTo(work));
+    if (spec.derived().isPresent()) {
+      return Optional.of(
+          work.read(names.group(), input.topics().topic(spec.derived().get().table())));
+    }
+    Set<String> all = topics.names();
+    all.stream()
+        .filter(topic -> input.topics().table(topic).filter(spec::carries).isPresent())
+        .forEach(topic -> work.read(names.group(), topic));
+    return Optional.of(work.watchNewTopics(input.topics().prefix(), all));
+  }
+
+  @Override
+  public NextWork nextWork(Topics topics) {
+    return NextWork.nowIf(repairs.filter(loop -> loop.mayHaveWork(topics)).isPresent())
+        .and(copy.map(run -> run.nextWork(topics)).orElse(NextWork.NONE));
   }
 
   @Override

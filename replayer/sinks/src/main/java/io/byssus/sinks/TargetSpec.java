@@ -58,6 +58,9 @@ public interface TargetSpec {
   /** Opens the target's copies of tables for a verification; empty if it keeps no copies. */
   Optional<TargetCopy.Opener> copies();
 
+  /** See {@link Family#canSleep}. False for a target that must be watched while nothing changes. */
+  boolean canSleep();
+
   /** See {@link Family#start}. */
   GenerationRun start(RunnableGeneration generation, ReplayerContext context);
 

@@ -38,6 +38,7 @@ public final class ProbeSender implements AutoCloseable {
     final Probe probe;
     long sendAt = System.nanoTime();
     String heldBy = SILENT;
+    int heldTable;
 
     Open(Probe probe) {
       this.probe = probe;
@@ -85,6 +86,7 @@ public final class ProbeSender implements AutoCloseable {
           (source, one) -> {
             if (one.probe.id().equals(response.id())) {
               one.heldBy = response.heldBy();
+              one.heldTable = response.heldTable();
               if (one.heldBy.isEmpty()) {
                 complete.put(source, response.positions());
               }
@@ -110,6 +112,13 @@ public final class ProbeSender implements AutoCloseable {
   /** Describes why a source's probe is incomplete; empty if it has none. */
   public Optional<String> heldBy(ChangeTopics source) {
     return Optional.ofNullable(open.get(source)).map(one -> held(source, one.heldBy));
+  }
+
+  /** The table for which a source's probe is incomplete; empty if the cause is another. */
+  public Optional<TableName> heldTable(ChangeTopics source) {
+    return Optional.ofNullable(open.get(source))
+        .filter(one -> one.heldTable > 0)
+        .map(one -> one.probe.tables().get(one.heldTable - 1).name());
   }
 
   private static String held(ChangeTopics source, String reason) {

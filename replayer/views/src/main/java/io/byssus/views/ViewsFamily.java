@@ -6,11 +6,13 @@ import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.OperationTask;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.definitions.family.SleepingGeneration;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ServedFlow;
 import io.byssus.tables.TableFamily;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TopicClock.Stage;
+import io.byssus.views.run.SleepingViews;
 import io.byssus.views.run.ViewExplanation;
 import io.byssus.views.run.ViewRun;
 import io.byssus.views.run.ViewVerification;
@@ -23,6 +25,8 @@ import java.util.Optional;
 
 /** Registers materialised views. */
 public final class ViewsFamily implements TableFamily {
+  private final SleepingViews sleeping = new SleepingViews();
+
   @Override
   public List<DefinitionKind<?>> kinds() {
     return List.of(ViewSpec.KIND);
@@ -36,6 +40,17 @@ public final class ViewsFamily implements TableFamily {
   @Override
   public GenerationRun start(RunnableGeneration generation, ReplayerContext context) {
     return ViewRun.start(generation, context);
+  }
+
+  @Override
+  public boolean canSleep(RunnableGeneration generation) {
+    return true;
+  }
+
+  @Override
+  public Optional<GenerationRun> monitorSleep(
+      SleepingGeneration generation, ReplayerContext context) {
+    return sleeping.add(generation, context);
   }
 
   @Override

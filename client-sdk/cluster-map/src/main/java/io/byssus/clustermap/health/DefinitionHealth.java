@@ -105,7 +105,11 @@ public final class DefinitionHealth {
       String text =
           "has been paused since "
               + Instant.ofEpochSecond(definition.getPause().getSinceMs() / 1_000);
-      problems.add(new Problem(definition, Severity.NOTE, text));
+      String reason = definition.getPause().getReason();
+      problems.add(
+          reason.isEmpty()
+              ? new Problem(definition, Severity.NOTE, text)
+              : new Problem(definition, Severity.RISK, text + ", because " + reason));
     }
     stopReason(definition)
         .ifPresent(

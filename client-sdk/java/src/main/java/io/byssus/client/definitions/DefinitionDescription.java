@@ -36,8 +36,9 @@ public record DefinitionDescription(
    *
    * @param since when it began, by the clock of the control plane's leader
    * @param author the principal that paused it; empty if that happened without credentials
+   * @param reason why Byssus has paused it by itself; empty if a user has
    */
-  public record Pause(Instant since, Optional<String> author) {}
+  public record Pause(Instant since, Optional<String> author, Optional<String> reason) {}
 
   /** A definition that is not paused. */
   public DefinitionDescription(

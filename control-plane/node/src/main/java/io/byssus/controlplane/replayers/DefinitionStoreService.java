@@ -173,7 +173,11 @@ public final class DefinitionStoreService implements BindableService {
                 .filter(d -> request.getKind().isEmpty() || d.getKind().equals(request.getKind()))
                 .filter(d -> request.getName().isEmpty() || d.getName().equals(request.getName()))
                 .map(d -> LeaderStatus.withSettings(LeaderStatus.withProblems(d, work)))
-                .map(d -> request.getWithStatus() ? LeaderStatus.withReports(state, d, reports) : d)
+                .map(
+                    d ->
+                        request.getWithStatus()
+                            ? LeaderStatus.withReports(state, d, reports, work)
+                            : d)
                 .iterator(),
             request.getPageSize() == 0 ? USUAL_PAGE : request.getPageSize(),
             definition -> definition.getKind() + "/" + definition.getName());

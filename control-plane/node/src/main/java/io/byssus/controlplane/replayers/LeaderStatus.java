@@ -71,7 +71,10 @@ final class LeaderStatus {
 
   /** Adds the replayers' reports, and why a built generation does not serve. */
   static StoredDefinition withReports(
-      ControlPlaneState state, StoredDefinition definition, GenerationReports reports) {
+      ControlPlaneState state,
+      StoredDefinition definition,
+      GenerationReports reports,
+      ReplayerWork work) {
     var key = new DefinitionKey(definition.getKind(), definition.getName());
     StoredDefinition.Builder whole = definition.toBuilder();
     for (Generation.Builder generation : whole.getGenerationsBuilderList()) {
@@ -85,6 +88,17 @@ final class LeaderStatus {
       GenerationPlanner.rebuildObstacle(state, stored, reports)
           .ifPresent(
               why -> add(generation, failing("rebuild", Role.NOTICE, Reason.REBUILD_BLOCKED, why)));
+      if (stored.getState() != GenerationState.REMOVING
+          && work.hasNoEligibleReplayer(state, stored.getNumber(), reports)) {
+        add(
+            generation,
+            failing(
+                "placement",
+                Role.NOTICE,
+                Reason.NO_ELIGIBLE_REPLAYER,
+                "no replayer that is up may run it: each lacks one of its placement.labels, or is"
+                    + " reserved for a label that it does not select; see 'byssus admin nodes'"));
+      }
       addReports(generation, reports.status(key.kind(), stored.getNumber()));
     }
     return whole.build();

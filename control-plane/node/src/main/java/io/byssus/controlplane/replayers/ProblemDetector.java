@@ -170,7 +170,8 @@ final class ProblemDetector {
         + first.getError();
   }
 
-  private static Optional<String> lag(List<PartStatus> parts) {
+  /** Describes the lag of a generation's parts; empty if it keeps up. */
+  static Optional<String> lag(List<PartStatus> parts) {
     long millis = parts.stream().mapToLong(PartStatus::getLagMs).max().orElse(0);
     if (millis > MAX_LAG_SECONDS * 1_000L) {
       return Optional.of(

@@ -9,6 +9,7 @@ import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.GenerationPlanner;
 import io.byssus.controlplane.state.GenerationReports;
 import io.byssus.controlplane.state.OperationPlanner;
+import io.byssus.model.Formats;
 import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.proto.definitions.v1.GenerationProblem;
 import io.byssus.proto.internal.v1.ControlCommand;
@@ -40,6 +41,7 @@ public final class ReplayerWork implements LeaderTask {
   private final StopDetector stops = new StopDetector();
   private final ProblemDetector problems = new ProblemDetector();
   private final AlertMonitor alerts;
+  private final ReplayerPlacement placement;
 
   /**
    * Creates the task.
@@ -55,6 +57,7 @@ public final class ReplayerWork implements LeaderTask {
       MeterRegistry registry) {
     this.alerts = new AlertMonitor(registry);
     this.term = term;
+    this.placement = new ReplayerPlacement(term);
     this.mayBeClone = mayBeClone;
     this.generations = new GenerationPlanner(keep);
   }
@@ -88,6 +91,17 @@ public final class ReplayerWork implements LeaderTask {
         .toList();
   }
 
+  /** Whether every replayer has reported, and none of them may run a generation. */
+  boolean hasNoEligibleReplayer(
+      ControlPlaneState state, int generation, GenerationReports reports) {
+    return state.format() >= Formats.PLACEMENT
+        && reports.isComplete()
+        && reports.all(generation).isEmpty()
+        && placement.eligible(generation).isEmpty()
+        && state.image().nodes().stream()
+            .anyMatch(node -> node.getRole() == NodeRole.REPLAYER && node.getUp());
+  }
+
   @Override
   public void close() {
     alerts.close();
@@ -102,18 +116,21 @@ public final class ReplayerWork implements LeaderTask {
           beat.request().getDefinitionsRevision() == NOT_LISTED && mayBeClone.test(beat.state());
       beat.response()
           .setDefinitionsRevision(waits ? NOT_LISTED : beat.state().definitions().revision());
+      placement.heartbeat(beat, () -> generations(term.state()));
     }
   }
 
   /** What can be moved on: commands without their times. */
   public List<ControlCommand> plan(ControlPlaneState state, long nowMs) {
     GenerationReports reports = generations(state);
+    placement.update(state, reports);
     stops.update(
         state.definitions().all(), reports, Lineage.of(state.image()).fenced(), term.nanos());
     problems.update(state.definitions().all(), reports, term.nanos());
     alerts.update(state.definitions().all(), reports, term.nanos());
     List<ControlCommand> plan = new ArrayList<>(generations.plan(state, nowMs, reports));
-    plan.addAll(OperationPlanner.plan(state, nowMs, operations(state.image())));
+    plan.addAll(
+        OperationPlanner.plan(state, nowMs, operations(state.image()), placement::eligible));
     return plan;
   }
 

@@ -72,7 +72,9 @@ record StopReason(Cause cause, String detail) {
   private static StopReason waiting(StoredDefinition definition, List<GenerationStatus> reports) {
     if (reports.isEmpty()) {
       return new StopReason(
-          Cause.REPLAYER, "it waits for a replayer; start one, or check 'byssus admin nodes'");
+          Cause.REPLAYER,
+          "it waits for a replayer that may run it; start one, or compare its placement with"
+              + " 'byssus admin nodes'");
     }
     String next = "; check Kafka and the log of " + reports.get(0).getNodeId();
     return ReleasedKinds.properties(definition).getRunsInConnect()

@@ -83,11 +83,11 @@ public final class Topics implements AutoCloseable {
    * Other topics may start with the cluster's name, too.
    */
   public static boolean isInternal(String clusterName, String topic) {
+    String single = "wal(\\.\\d+)?|forgotten-users|sleeping-definitions";
     String families = "(connect|changes|sink|signals|views|merge-queue)\\..+";
     return topic.matches(
             "__(consumer_offsets|transaction_state|share_group_state|cluster_metadata)")
-        || topic.matches(
-            Pattern.quote(clusterName + ".") + "(wal(\\.\\d+)?|forgotten-users|" + families + ")");
+        || topic.matches(Pattern.quote(clusterName + ".") + "(" + single + "|" + families + ")");
   }
 
   /** The admin client, for calls that have no method here; see {@link #get}. */
@@ -253,7 +253,7 @@ public final class Topics implements AutoCloseable {
   }
 
   /** Describes those of some topics that exist, in their order and with one request. */
-  private List<TopicDescription> describe(List<String> topics) {
+  public List<TopicDescription> describe(List<String> topics) {
     var results = admin.describeTopics(topics).topicNameValues();
     var unknown = UnknownTopicOrPartitionException.class;
     return topics.stream()

@@ -55,6 +55,9 @@ public final class NodeLease implements AutoCloseable {
    */
   private static final Duration REPLAYERS_PAUSE = Duration.ofMillis(1_100);
 
+  /** The leader places a new generation once the other replayers have reported it too. */
+  private static final Duration PLACEMENT_PAUSE = Duration.ofMillis(100);
+
   private static final Duration SHORTEST_CALL = Duration.ofMillis(500);
 
   private final ControlPlaneClient client;
@@ -199,6 +202,9 @@ public final class NodeLease implements AutoCloseable {
             channel -> ControlPlaneServiceGrpc.newBlockingStub(channel).heartbeat(request));
     renewed(asked, answer.getLeaseMs());
     answers.accept(answer);
+    if (answer.getPlacementPending()) {
+      return PLACEMENT_PAUSE;
+    }
     Duration third = Duration.ofMillis(answer.getLeaseMs()).dividedBy(3);
     return node.getRole() == NodeRole.REPLAYER && third.compareTo(REPLAYERS_PAUSE) > 0
         ? REPLAYERS_PAUSE

@@ -350,7 +350,11 @@ final class DefinitionRules {
     }
     StoredDefinition.Builder changed = stored.toBuilder().clearPause();
     if (command.getPaused()) {
-      changed.getPauseBuilder().setSinceMs(nowMs).setAuthor(command.getAuthor());
+      changed
+          .getPauseBuilder()
+          .setSinceMs(nowMs)
+          .setAuthor(command.getAuthor())
+          .setReason(command.getReason());
     }
     return new Changes(List.of(), List.of(changed.build()), List.of());
   }

@@ -6,8 +6,10 @@ import io.byssus.proto.definitions.v1.GenerationInput;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.proto.internal.v1.ForgetGenerationCommand;
+import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.proto.internal.v1.RetireGenerationCommand;
 import io.byssus.proto.internal.v1.ServeGenerationCommand;
+import io.byssus.proto.internal.v1.SetDefinitionPauseRequest;
 import io.byssus.proto.internal.v1.StoredDefinition;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,6 +53,7 @@ public final class GenerationPlanner {
   public List<ControlCommand> plan(ControlPlaneState state, long nowMs, GenerationReports reports) {
     List<ControlCommand> plan = new ArrayList<>();
     for (StoredDefinition definition : state.definitions().all()) {
+      pause(state, definition, reports).ifPresent(plan::add);
       for (Generation generation : definition.getGenerationsList()) {
         ConnectionRules.due(generation, reports)
             .filter(settle -> ConnectionRules.hasEffect(state, settle))
@@ -62,6 +65,30 @@ public final class GenerationPlanner {
       }
     }
     return plan;
+  }
+
+  /** Pauses a definition that a replayer has stopped in order to protect its process. */
+  private static Optional<ControlCommand> pause(
+      ControlPlaneState state, StoredDefinition definition, GenerationReports reports) {
+    if (state.format() < Formats.PLACEMENT
+        || definition.hasPause()
+        || Definitions.wanted(definition).isEmpty()) {
+      return Optional.empty();
+    }
+    return definition.getGenerationsList().stream()
+        .filter(Definitions::runs)
+        .flatMap(generation -> reports.all(generation.getNumber()).stream())
+        .map(GenerationReport::getPauseReason)
+        .filter(reason -> !reason.isEmpty())
+        .findFirst()
+        .map(
+            reason ->
+                SetDefinitionPauseRequest.newBuilder()
+                    .setKind(definition.getKind())
+                    .setName(definition.getName())
+                    .setPaused(true)
+                    .setReason(reason))
+        .map(pause -> ControlCommand.newBuilder().setSetDefinitionPause(pause).build());
   }
 
   private Optional<ControlCommand> next(

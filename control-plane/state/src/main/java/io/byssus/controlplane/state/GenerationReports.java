@@ -38,7 +38,7 @@ public final class GenerationReports {
   }
 
   /** Whether every replayer that is up has reported, and works by the present definitions. */
-  boolean isComplete() {
+  public boolean isComplete() {
     return complete;
   }
 

@@ -1,5 +1,6 @@
 package io.byssus.controlplane.state;
 
+import com.google.common.collect.Maps;
 import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.proto.internal.v1.AssignOperationCommand;
 import io.byssus.proto.internal.v1.ControlCommand;
@@ -14,7 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 
 /**
  * What becomes of operations. Pure: the state, the time and what replayers last reported in,
@@ -33,9 +36,13 @@ public final class OperationPlanner {
    * The commands, without their times.
    *
    * @param reports what each replayer and server that is up last reported
+   * @param eligible the replayers that may run a generation
    */
   public static List<ControlCommand> plan(
-      ControlPlaneState state, long nowMs, Map<String, List<OperationReport>> reports) {
+      ControlPlaneState state,
+      long nowMs,
+      Map<String, List<OperationReport>> reports,
+      IntFunction<Set<String>> eligible) {
     Map<String, Integer> replayers = loads(state, NodeRole.REPLAYER);
     Map<String, Integer> servers = loads(state, NodeRole.SERVER);
     List<ControlCommand> plan = new ArrayList<>();
@@ -49,7 +56,10 @@ public final class OperationPlanner {
       if (runner != OperationKind.Runner.SERVER && runner != OperationKind.Runner.REPLAYER) {
         continue;
       }
-      Map<String, Integer> loads = runner == OperationKind.Runner.SERVER ? servers : replayers;
+      Map<String, Integer> loads =
+          runner == OperationKind.Runner.SERVER
+              ? servers
+              : permitted(state, operation, replayers, eligible);
       Optional<EndOperationCommand> end = end(state, operation, reports);
       if (end.isPresent()) {
         plan.add(ControlCommand.newBuilder().setEndOperation(end.get()).build());
@@ -74,6 +84,22 @@ public final class OperationPlanner {
               .build());
     }
     return plan;
+  }
+
+  /** A view of the loads of those replayers that may run an operation's definition. */
+  private static Map<String, Integer> permitted(
+      ControlPlaneState state,
+      Operation operation,
+      Map<String, Integer> replayers,
+      IntFunction<Set<String>> eligible) {
+    return state
+        .definitions()
+        .get(new DefinitionKey(operation.getDefinitionKind(), operation.getDefinitionName()))
+        .flatMap(Definitions::wanted)
+        .map(generation -> eligible.apply(generation.getNumber()))
+        .filter(nodes -> !nodes.isEmpty())
+        .map(nodes -> Maps.filterKeys(replayers, nodes::contains))
+        .orElse(replayers);
   }
 
   /** Stores the finished shards of a restore, so that its next run skips them. */

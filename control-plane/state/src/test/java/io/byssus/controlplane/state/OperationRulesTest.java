@@ -14,6 +14,7 @@ import io.byssus.proto.operations.v1.OperationProgress;
 import io.byssus.proto.operations.v1.OperationState;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -69,7 +70,7 @@ class OperationRulesTest {
   }
 
   private void plan(Map<String, List<OperationReport>> reports) {
-    for (ControlCommand step : OperationPlanner.plan(live.state(), now, reports)) {
+    for (ControlCommand step : OperationPlanner.plan(live.state(), now, reports, any -> Set.of())) {
       live.granted(sealed(step.toBuilder()));
     }
   }

@@ -25,6 +25,7 @@ import io.byssus.proto.operations.v1.Operation;
 import io.byssus.proto.operations.v1.OperationState;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -42,7 +43,7 @@ class RestoreRulesTest {
     for (Operation operation : cluster.state().operations().newestFirst()) {
       assertNotEquals(OperationKind.Runner.PLACEMENT, OperationKind.of(operation).runner());
     }
-    OperationPlanner.plan(cluster.state(), cluster.now, reports)
+    OperationPlanner.plan(cluster.state(), cluster.now, reports, any -> Set.of())
         .forEach(command -> cluster.grant(command.toBuilder()));
   }
 

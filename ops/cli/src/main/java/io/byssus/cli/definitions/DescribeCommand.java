@@ -174,6 +174,8 @@ public final class DescribeCommand extends ClientCommand {
   private static String state(PartDescription part) {
     if (part.state().equals(State.PAUSED.name())) {
       return "paused";
+    } else if (part.state().equals(State.ASLEEP.name())) {
+      return "asleep";
     } else if (!part.running()) {
       return "stopped";
     }

@@ -31,12 +31,16 @@ public final class FrozenText {
         .pause()
         .map(
             pause ->
-                "%1$s %2$s was paused at %3$s%4$s, and does not run until 'byssus resume %1$s %2$s'"
+                "%1$s %2$s was paused at %3$s%4$s, and does not run until 'byssus resume %1$s %2$s'%5$s"
                     .formatted(
                         definition.kind(),
                         definition.name(),
                         pause.since().truncatedTo(ChronoUnit.SECONDS),
-                        pause.author().map(author -> " by " + author).orElse("")));
+                        pause.author().map(author -> " by " + author).orElse(""),
+                        pause
+                            .reason()
+                            .map(reason -> "; Byssus paused it, because " + reason)
+                            .orElse("")));
   }
 
   /** A generation's state, such as {@code SERVING (frozen)} or {@code STOPPED}. */

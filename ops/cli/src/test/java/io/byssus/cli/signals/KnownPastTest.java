@@ -65,7 +65,9 @@ final class KnownPastTest {
   }
 
   private DefinitionDescription describe(GenerationInput name) {
-    var pause = new DefinitionDescription.Pause(Instant.ofEpochMilli(70_000), Optional.empty());
+    var pause =
+        new DefinitionDescription.Pause(
+            Instant.ofEpochMilli(70_000), Optional.empty(), Optional.empty());
     return new DefinitionDescription(
         name.kind(),
         name.name(),

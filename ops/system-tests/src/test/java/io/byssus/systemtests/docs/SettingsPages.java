@@ -40,9 +40,10 @@ final class SettingsPages {
             "Definition settings",
             "A definition has `apiVersion: byssus/v1`, a `kind`, `metadata.name` and a `spec` with"
                 + " the settings below. Most kinds also accept"
-                + " [`alerts`](../operations/teams.md#alerts-of-a-definition). `byssus schema`"
-                + " prints them as a JSON Schema for editors. A required setting of an optional"
-                + " block is required only if the block is present.");
+                + " [`alerts`](../operations/teams.md#alerts-of-a-definition) and"
+                + " [`placement`](../operations/replayers.md). `byssus schema` prints them as a"
+                + " JSON Schema for editors. A required setting of an optional block is required"
+                + " only if the block is present.");
     for (JsonNode kind : JSON.readTree(printed).path("allOf")) {
       add(page, kind.at("/if/properties/kind/const").asText(), kind.at("/then/properties/spec"));
     }

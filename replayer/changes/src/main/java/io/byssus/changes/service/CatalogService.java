@@ -20,11 +20,12 @@ import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -33,6 +34,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class CatalogService implements BindableService {
   private static final long TIMEOUT_SECONDS = 30;
+  private static final String NOT_STARTED = "the replayer has not started the change source";
 
   private final Map<Integer, SourceDatabases> generations = new ConcurrentHashMap<>();
   private final Set<Integer> busy = ConcurrentHashMap.newKeySet();
@@ -56,16 +58,27 @@ public final class CatalogService implements BindableService {
         .build();
   }
 
-  /** Calls a random replayer, so that a client's retry can reach another one. */
+  /** Asks the replayers in random order, because a reserved one has no change sources. */
   static ReadColumnsResponse call(DispatcherContext context, ReadColumnsRequest request) {
-    List<Node> replayers =
-        context.map().get().nodes().stream()
-            .filter(node -> node.getRole() == NodeRole.REPLAYER && node.getUp())
-            .toList();
-    if (replayers.isEmpty()) {
-      throw unavailable("no replayer is running");
+    List<Node> replayers = new ArrayList<>(context.map().get().nodes());
+    replayers.removeIf(node -> node.getRole() != NodeRole.REPLAYER || !node.getUp());
+    Collections.shuffle(replayers);
+    ByssusException failure = unavailable("no replayer is running");
+    for (Node replayer : replayers) {
+      try {
+        return call(replayer, context, request);
+      } catch (ByssusException e) {
+        failure = e;
+        if (!e.getMessage().contains(NOT_STARTED)) {
+          break;
+        }
+      }
     }
-    Node chosen = replayers.get(ThreadLocalRandom.current().nextInt(replayers.size()));
+    throw failure;
+  }
+
+  private static ReadColumnsResponse call(
+      Node chosen, DispatcherContext context, ReadColumnsRequest request) {
     PeerChannel channel =
         PeerChannel.open(chosen.getAddress(), context.controlPlane().credentials(), settings -> {});
     try {
@@ -88,7 +101,7 @@ public final class CatalogService implements BindableService {
     }
     SourceDatabases database = generations.get(request.getGeneration());
     if (database == null) {
-      throw unavailable("the replayer has not started the change source");
+      throw unavailable(NOT_STARTED);
     }
     // One connection per source, however many callers there are.
     if (!busy.add(request.getGeneration())) {

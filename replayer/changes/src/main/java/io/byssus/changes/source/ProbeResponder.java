@@ -99,13 +99,13 @@ final class ProbeResponder {
     for (Pending one : List.copyOf(pending.values())) {
       one.reached =
           one.reached || reached.computeIfAbsent(one.end, end -> end.isReached().test(taken));
-      Optional<String> obstacle = advance(one);
+      Optional<Response> obstacle = advance(one);
       if (obstacle.isEmpty()) {
         pending.remove(one.probe.id());
         responses.add(one.probe.complete(one.end.positions()));
       } else if (one.reportDue) {
         one.reportDue = false;
-        responses.add(one.probe.held(obstacle.get()));
+        responses.add(obstacle.get());
       }
     }
     return responses;
@@ -147,38 +147,38 @@ final class ProbeResponder {
    * Returns what the probe is waiting for, without the causes, which callers may not be allowed to
    * read.
    */
-  private Optional<String> advance(Pending one) {
+  private Optional<Response> advance(Pending one) {
     List<TableName> tables = one.probe.tables().stream().map(Probe.Table::name).toList();
     if (!one.reached) {
-      return Optional.of(Probe.BEHIND + " up to " + one.end.positions().get(0));
+      return Optional.of(one.probe.held(Probe.BEHIND + " up to " + one.end.positions().get(0)));
     }
     Optional<String> unconfirmed = one.addressObstacle.get();
     if (unconfirmed.isPresent()) {
-      return unconfirmed;
+      return unconfirmed.map(one.probe::held);
     }
     Optional<TableName> leftOut = tables.stream().filter(status::isLeftOut).findFirst();
     if (leftOut.isPresent()) {
       // The table needs another snapshot if it is captured again.
       one.unsettled = null;
       one.requests = -1;
-      return Optional.of("it cannot capture the table " + leftOut.get());
+      return leftOut.map(table -> one.probe.held("it cannot capture the table " + table, table));
     }
     if (one.unsettled == null) {
       if (tables.stream().anyMatch(stream::isSkipping)) {
-        return snapshotOf(tables, stream::isSkipping);
+        return snapshotOf(one.probe, tables, stream::isSkipping);
       }
       try {
         Set<TableName> redefined = one.probe.passive() ? Set.of() : stream.unreportedDdl(tables);
         if (!redefined.isEmpty()) {
-          return snapshotOf(tables, redefined::contains);
+          return snapshotOf(one.probe, tables, redefined::contains);
         }
       } catch (DatabaseException e) {
         log.debug("Failed to query the database's catalog", e);
-        return Optional.of("its database failed a query");
+        return Optional.of(one.probe.held("its database failed a query"));
       }
       // Their requests may be among the records of this poll, and so have no offsets yet.
       one.unsettled = stale(one.probe);
-      return snapshotOf(one.unsettled, table -> true);
+      return snapshotOf(one.probe, one.unsettled, table -> true);
     }
     if (one.requests < 0) {
       one.requests = requestsEnd.getAsLong();
@@ -186,6 +186,7 @@ final class ProbeResponder {
     boolean unread = requestsRead.getAsLong() < one.requests;
     List<TableName> stale = stale(one.probe);
     return snapshotOf(
+        one.probe,
         one.unsettled,
         table -> stale.contains(table) && (unread || due.hasBefore(table, one.requests)));
   }
@@ -197,10 +198,11 @@ final class ProbeResponder {
         .toList();
   }
 
-  private static Optional<String> snapshotOf(List<TableName> tables, Predicate<TableName> waits) {
+  private static Optional<Response> snapshotOf(
+      Probe probe, List<TableName> tables, Predicate<TableName> waits) {
     return tables.stream()
         .filter(waits)
         .findFirst()
-        .map(table -> Probe.REREADING + " of the table " + table + " again");
+        .map(table -> probe.held(Probe.REREADING + " of the table " + table + " again", table));
   }
 }

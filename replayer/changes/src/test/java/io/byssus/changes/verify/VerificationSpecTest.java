@@ -58,8 +58,9 @@ final class VerificationSpecTest {
     assertEquals(
         Map.of("maxSilence", 120L, "maxDeadLetters", 0L),
         AlertSettings.of(watched.yaml(), SinkKind.KIND));
-    assertTrue(AlertSettings.isPresent(read("Sink", "spec: {from: shop}, alerts: {}").yaml()));
-    assertFalse(AlertSettings.isPresent(plain.yaml()));
+    assertTrue(
+        Definitions.hasBlock(read("Sink", "spec: {from: shop}, alerts: {}").yaml(), "alerts"));
+    assertFalse(Definitions.hasBlock(plain.yaml(), "alerts"));
     assertRefused("Sink", "spec: {from: shop}, alerts: {maxStaleness: 1m}", "maxStaleness");
     assertRefused("Sink", "spec: {from: shop}, alerts: {maxSilence: 1s}", "15s");
     assertRefused("Verification", "spec: {sink: a}, alerts: {maxLag: 1}", "alerts");

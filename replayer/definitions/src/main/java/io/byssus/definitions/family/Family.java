@@ -60,13 +60,30 @@ public interface Family {
   }
 
   /**
-   * Starts this process' part of a generation. Every replayer does the same; the engines divide the
-   * work. Returns at once: what takes time, or waits for a system that is away, goes on by itself
-   * and is reported by {@link GenerationRun#report}.
+   * Starts this process's part of a generation. Each replayer on which it is placed does so, and
+   * consumer groups divide the work. Must not block: the run retries what fails, and shows it in
+   * {@link GenerationRun#report}.
    *
    * @throws TakeOverRequiredException if it could change an outside object of another cluster
    */
   GenerationRun start(RunnableGeneration generation, ReplayerContext context);
+
+  /**
+   * Whether a generation's run may be closed while it has no work. Such a run implements {@link
+   * GenerationRun#workTopics} and {@link GenerationRun#nextWork}.
+   */
+  default boolean canSleep(RunnableGeneration generation) {
+    return false;
+  }
+
+  /**
+   * Starts to keep the status of a sleeping generation current. The parts that the result reports
+   * are merged into those of the same name. Must not block.
+   */
+  default Optional<GenerationRun> monitorSleep(
+      SleepingGeneration sleeping, ReplayerContext context) {
+    return Optional.empty();
+  }
 
   /**
    * Starts to monitor the outside objects of a generation that is paused, frozen or being removed.

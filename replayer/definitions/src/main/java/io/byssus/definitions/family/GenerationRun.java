@@ -3,7 +3,9 @@ package io.byssus.definitions.family;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.internal.v1.ConnectionCheck;
 import io.byssus.proto.internal.v1.GenerationReport;
+import io.byssus.runtime.kafka.Topics;
 import java.util.Map;
+import java.util.Optional;
 
 /** What this process does for one generation. */
 public interface GenerationRun extends AutoCloseable {
@@ -29,6 +31,22 @@ public interface GenerationRun extends AutoCloseable {
    */
   default ConnectionCheck connectionCheck() {
     return ConnectionCheck.CONNECTION_CHECK_PASSED;
+  }
+
+  /**
+   * The topics in which work can arrive; empty while they are unknown. May block on Kafka. Called
+   * on another thread than the other methods, also during {@link #close}.
+   */
+  default Optional<WorkTopics> workTopics(Topics topics) {
+    return Optional.empty();
+  }
+
+  /**
+   * The work that the offsets of {@link #workTopics} do not cover. Called on the same thread, after
+   * all groups have passed those offsets. The result must also hold if uncommitted work is lost.
+   */
+  default NextWork nextWork(Topics topics) {
+    return NextWork.NOW;
   }
 
   /** The number of dead letters that this run has written. */

@@ -25,6 +25,7 @@ import java.util.function.UnaryOperator;
  * @param history a folder with events that topics have no more; empty: there is none
  * @param reportChanged sends {@link GenerationRun#report} to the control plane before the next
  *     periodic heartbeat; does not block
+ * @param classes creates instances of the classes in {@code plugins}
  */
 public record ReplayerContext(
     String clusterName,
@@ -37,7 +38,40 @@ public record ReplayerContext(
     Path caches,
     Optional<Path> plugins,
     Optional<Path> history,
-    Runnable reportChanged) {
+    Runnable reportChanged,
+    Plugins classes) {
+  /** A context without users' classes. */
+  public ReplayerContext(
+      String clusterName,
+      Supplier<Ownership> ownership,
+      KafkaClients kafka,
+      ByssusClient client,
+      Function<String, ConnectorStatus> connectorStatus,
+      UnaryOperator<String> secrets,
+      MeterRegistry metrics,
+      Path caches,
+      Optional<Path> plugins,
+      Optional<Path> history,
+      Runnable reportChanged) {
+    this(
+        clusterName,
+        ownership,
+        kafka,
+        client,
+        connectorStatus,
+        secrets,
+        metrics,
+        caches,
+        plugins,
+        history,
+        reportChanged,
+        new Plugins() {
+          @Override
+          public <T> T create(Class<T> type, String name) {
+            throw new IllegalArgumentException("class " + name + " cannot be loaded here");
+          }
+        });
+  }
 
   /**
    * What is known of a connector.

@@ -44,6 +44,13 @@ public record RunnableGeneration(
     inputs = Map.copyOf(inputs);
   }
 
+  /** Whether the name of a topic, a group, a folder or a thread belongs to this generation. */
+  public boolean isNamedIn(String text) {
+    String marker = "." + definition.name() + "." + Integer.toUnsignedString(number);
+    int end = text.indexOf(marker) + marker.length();
+    return end >= marker.length() && (end == text.length() || !Character.isDigit(text.charAt(end)));
+  }
+
   /** A generation without types, whose connection settings have never changed. */
   public RunnableGeneration(
       int number,

@@ -2,18 +2,17 @@ package io.byssus.definitions.yaml;
 
 import io.byssus.definitions.DefinitionKind;
 import io.byssus.model.Alert;
-import io.byssus.runtime.config.ConfigReader;
 import io.byssus.runtime.config.Section;
-import io.byssus.runtime.config.YamlDocument;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
 /** Reads the {@code alerts} block. It stands beside the spec, so a change causes no rebuild. */
 public final class AlertSettings {
-  private static final String KEY = "alerts";
+  /** The block's key. */
+  public static final String KEY = "alerts";
+
   private static final Duration MIN_DURATION = Duration.ofSeconds(15);
   private static final Duration MAX_DURATION = Duration.ofDays(7);
 
@@ -21,22 +20,7 @@ public final class AlertSettings {
 
   /** The limits of a document that has been checked, by setting. */
   public static Map<String, Long> of(String yaml, DefinitionKind<?> kind) {
-    return ConfigReader.read(
-        new YamlDocument(1, yaml),
-        document -> {
-          List.of("apiVersion", "kind", "metadata", "spec").forEach(document::skip);
-          return read(document, kind);
-        });
-  }
-
-  /** Whether a document that has been checked has the block, which earlier releases reject. */
-  public static boolean isPresent(String yaml) {
-    return ConfigReader.read(
-        new YamlDocument(1, yaml),
-        document -> {
-          List.of("apiVersion", "kind", "metadata", "spec", KEY).forEach(document::skip);
-          return document.hasKey(KEY);
-        });
+    return Definitions.readBlock(yaml, KEY, document -> read(document, kind));
   }
 
   static Map<String, Long> read(Section document, DefinitionKind<?> kind) {

@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
@@ -26,6 +27,9 @@ public final class Definitions {
   private static final int MOST_BYTES = 1 << 20;
   private static final int MOST_DOCUMENT_BYTES = 256 << 10;
   private static final int MAX_DOCUMENTS = 100;
+
+  /** The keys of the blocks beside the spec. */
+  private static final List<String> BLOCKS = List.of(AlertSettings.KEY, PlacementSettings.KEY);
 
   /** Topics and namespaces carry it, and have names of limited length themselves. */
   private static final Pattern NAME = Pattern.compile("[a-z](?:[a-z0-9-]{0,38}[a-z0-9])?");
@@ -66,8 +70,30 @@ public final class Definitions {
         r -> {
           r.skip("apiVersion");
           r.skip("kind");
-          r.skip("alerts");
+          BLOCKS.forEach(r::skip);
           return spec(r, r.section("metadata", Definitions::name), kind);
+        });
+  }
+
+  /** Whether a checked document has a block beside its spec, which earlier releases reject. */
+  public static boolean hasBlock(String yaml, String key) {
+    return readBlock(
+        yaml,
+        key,
+        document -> {
+          document.skip(key);
+          return document.hasKey(key);
+        });
+  }
+
+  /** Reads one block of a checked document. */
+  static <T> T readBlock(String yaml, String key, Function<Section, T> reader) {
+    return ConfigReader.read(
+        new YamlDocument(1, yaml),
+        document -> {
+          List.of("apiVersion", "kind", "metadata", "spec").forEach(document::skip);
+          BLOCKS.stream().filter(other -> !other.equals(key)).forEach(document::skip);
+          return reader.apply(document);
         });
   }
 
@@ -130,7 +156,7 @@ public final class Definitions {
     String name = r.section("metadata", Definitions::name);
     if (kind.optional().isEmpty()) {
       r.skip("spec");
-      r.skip("alerts");
+      BLOCKS.forEach(r::skip);
       return null;
     }
     var definition = new DefinitionName(kind.optional().get().name(), name);
@@ -139,6 +165,7 @@ public final class Definitions {
     }
     Object spec = spec(r, name, kind.optional().get());
     AlertSettings.read(r, kind.optional().get());
+    PlacementSettings.read(r, kind.optional().get());
     return new CheckedDefinition(
         definition, document.line(), document.text(), spec, r.references());
   }
@@ -216,7 +243,8 @@ public final class Definitions {
           r.oneOf("kind", Map.of(kind.name(), kind)).required();
           r.section("metadata", Definitions::name);
           r.section("spec", kind::read);
-          return AlertSettings.read(r, kind);
+          AlertSettings.read(r, kind);
+          return PlacementSettings.read(r, kind);
         });
   }
 }

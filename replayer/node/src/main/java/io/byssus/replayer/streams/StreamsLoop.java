@@ -1,6 +1,7 @@
 package io.byssus.replayer.streams;
 
 import io.byssus.clustermap.health.PartStates;
+import io.byssus.definitions.family.NextWork;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.definitions.v1.PartStatus.Reason;
@@ -48,6 +49,9 @@ public final class StreamsLoop implements AutoCloseable {
   private volatile String problem = NOT_STARTED;
 
   private volatile long failedUntil = System.nanoTime();
+  private volatile Optional<Running> current = Optional.empty();
+
+  private record Running(KafkaStreams streams, WorkSchedules work) {}
 
   /** A family's application. Only the loop's thread calls it. */
   public interface Application {
@@ -124,6 +128,23 @@ public final class StreamsLoop implements AutoCloseable {
     return restored.sum();
   }
 
+  /** When the next {@link WorkSchedule} of the application is due. Blocks on Kafka. */
+  public NextWork nextWork(Topics topics) {
+    Optional<Running> running = current;
+    TaskOwnership tasks =
+        running
+            .map(now -> TaskOwnership.of(name, now.streams, topics))
+            .orElse(TaskOwnership.UNKNOWN);
+    if (tasks == TaskOwnership.UNKNOWN) {
+      return NextWork.NOW;
+    }
+    long dueMs = running.get().work.idleUntilMs();
+    // A task that was closed meanwhile has taken its due time along.
+    return TaskOwnership.of(name, running.get().streams, topics) == tasks && problem.isEmpty()
+        ? new NextWork(dueMs, tasks == TaskOwnership.ALL)
+        : NextWork.NOW;
+  }
+
   @Override
   public void close() {
     loop.close();
@@ -131,9 +152,14 @@ public final class StreamsLoop implements AutoCloseable {
 
   private void run() throws ExecutionException, InterruptedException {
     try (Topics topics = context.kafka().topics(context.clusterName())) {
-      run(
-          application.prepare(topics, StreamsSettings.of(context, name, topics.replication())),
-          new StallDetector(name, topics, context.kafka(), stallTimeout));
+      Properties settings = StreamsSettings.of(context, name, topics.replication());
+      var work = new WorkSchedules();
+      settings.put(WorkSchedules.SETTING, work);
+      KafkaStreams streams = application.prepare(topics, settings);
+      current = Optional.of(new Running(streams, work));
+      run(streams, new StallDetector(name, topics, context.kafka(), stallTimeout));
+    } finally {
+      current = Optional.empty();
     }
   }
 

@@ -2,6 +2,7 @@ package io.byssus.replayer.streams;
 
 import io.byssus.client.NamespaceNotFoundException;
 import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.replayer.LocalState;
 import io.byssus.runtime.DataDirectory;
 import io.byssus.runtime.kafka.Topics;
 import java.io.IOException;
@@ -43,7 +44,7 @@ public final class StreamsRemoval {
       topics.deleteGroups(groups);
       topics.delete(topic -> topic.startsWith(application + ".") || internal.contains(topic));
     }
-    Path state = StreamsSettings.state(context).resolve(application);
+    Path state = LocalState.folder(context).resolve(application);
     try {
       DataDirectory.deleteTree(state);
     } catch (IOException e) {

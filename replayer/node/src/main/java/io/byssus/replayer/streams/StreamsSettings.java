@@ -1,8 +1,8 @@
 package io.byssus.replayer.streams;
 
 import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.replayer.LocalState;
 import io.byssus.runtime.kafka.Replication;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -42,18 +42,15 @@ public final class StreamsSettings {
     return Map.copyOf(settings);
   }
 
-  /** Where the state of applications lies, in a folder for each. */
-  static Path state(ReplayerContext context) {
-    return context.caches().resolve("streams");
-  }
-
   static Properties of(ReplayerContext context, String application, Replication replication) {
     Map<String, Object> ours = new HashMap<>(replication.streamsSettings());
     ours.put(StreamsConfig.APPLICATION_ID_CONFIG, application);
-    ours.put(StreamsConfig.STATE_DIR_CONFIG, state(context).toString());
+    ours.put(StreamsConfig.STATE_DIR_CONFIG, LocalState.folder(context).toString());
     ours.put(StreamsConfig.PROCESSING_GUARANTEE_CONFIG, StreamsConfig.EXACTLY_ONCE_V2);
     ours.put(StreamsConfig.NUM_STREAM_THREADS_CONFIG, 1);
     ours.put(StreamsConfig.NUM_STANDBY_REPLICAS_CONFIG, 1);
+    // A replayer that is added gets tasks at the first probe after it has copied their state.
+    ours.put(StreamsConfig.PROBING_REBALANCE_INTERVAL_MS_CONFIG, TimeUnit.MINUTES.toMillis(1));
     // Results are seen when they are committed. With 25 a fifth fewer events went through.
     ours.put(StreamsConfig.COMMIT_INTERVAL_MS_CONFIG, COMMIT_INTERVAL.toMillis());
     ours.put(StreamsConfig.producerPrefix(ProducerConfig.LINGER_MS_CONFIG), 5);

@@ -1,6 +1,7 @@
 package io.byssus.signals.events;
 
 import io.byssus.client.signals.EventFunction;
+import io.byssus.definitions.family.Plugins;
 import io.byssus.events.RegistryDecoder;
 import io.byssus.replayer.PluginClasses;
 import io.byssus.signals.spec.ProtobufType;
@@ -14,7 +15,7 @@ import java.util.function.UnaryOperator;
 /** The classes, Protobuf types and Schema Registries that definitions name. Thread-safe. */
 public final class EventPlugins {
   private final Optional<Path> folder;
-  private final PluginClasses<EventFunction> functions;
+  private final Plugins functions;
   private final Map<ProtobufType, ProtobufEvents> types = new ConcurrentHashMap<>();
   private final Map<RegistrySpec, RegistryDecoder> registries = new ConcurrentHashMap<>();
   private final UnaryOperator<String> secrets;
@@ -27,6 +28,7 @@ public final class EventPlugins {
   public EventPlugins(Optional<Path> folder) {
     this(
         folder,
+        new PluginClasses(folder),
         name -> {
           throw new IllegalStateException("no secrets directory is configured");
         });
@@ -37,10 +39,10 @@ public final class EventPlugins {
    *
    * @param secrets reads a file of the folder for secrets
    */
-  public EventPlugins(Optional<Path> folder, UnaryOperator<String> secrets) {
+  public EventPlugins(Optional<Path> folder, Plugins functions, UnaryOperator<String> secrets) {
     this.secrets = secrets;
     this.folder = folder;
-    this.functions = new PluginClasses<>(folder, EventFunction.class);
+    this.functions = functions;
   }
 
   /** The decoder of a registry. It reads the password for each request, so that it can change. */
@@ -54,9 +56,9 @@ public final class EventPlugins {
                 () -> secrets.apply(spec.passwordFile().orElseThrow())));
   }
 
-  /** A new instance of a class; see {@link PluginClasses#make}. */
+  /** A new instance of a class; see {@link Plugins#create}. */
   public EventFunction function(String name) {
-    return functions.make(name);
+    return functions.create(EventFunction.class, name);
   }
 
   /**

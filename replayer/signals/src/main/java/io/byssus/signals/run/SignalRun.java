@@ -4,8 +4,10 @@ import io.byssus.client.ByssusClientException;
 import io.byssus.client.definitions.DefinitionDescription;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.GenerationRun;
+import io.byssus.definitions.family.NextWork;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.definitions.family.WorkTopics;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.definitions.v1.PartStatus.Role;
 import io.byssus.proto.internal.v1.GenerationReport;
@@ -13,7 +15,6 @@ import io.byssus.replayer.OffsetBackup;
 import io.byssus.replayer.streams.BackupClients;
 import io.byssus.replayer.streams.StreamsLoop;
 import io.byssus.replayer.streams.StreamsRemoval;
-import io.byssus.runtime.Meters;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.events.EventPlugins;
 import io.byssus.signals.forget.ForgottenUsers;
@@ -27,6 +28,7 @@ import io.byssus.sinks.ResultTopics;
 import io.byssus.sinks.tracking.FlowBarrier;
 import io.byssus.tables.TopicClock;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -62,16 +64,12 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
   private final SignalTypes types;
   private final ResultSink sink;
   private final StreamsLoop loop;
-  private final Meters meters;
-  private volatile long lag;
+  private final SignalMeters meters;
 
   /** Has the generation's retraction once that is decided. */
   private volatile SignalPlan plan;
 
   private volatile Optional<String> retractionWarning = Optional.empty();
-
-  /** The last time up to which all events were processed; initially the start of this run. */
-  private volatile long reachedMs = CLOCK.millis();
 
   /** Not empty while history files or inherited results are copied. */
   private volatile String progress = "";
@@ -108,22 +106,14 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
             names.histories(spec),
             names.tables(spec).stream().map(names.topics()::topic).toList(),
             names.deadLetters(),
-            new EventPlugins(context.plugins(), context.secrets()));
+            new EventPlugins(context.plugins(), context.classes(), context.secrets()));
     this.backup = new OffsetBackup(context.kafka(), context.clusterName(), names.application());
     this.environment = new RunEnvironment(context, forgotten, this::time, this::isLoading);
     this.eraser = new ResultEraser(names, plan, context, forgotten);
     this.schemas = new SchemaPrefetch(plan);
     this.types = new SignalTypes(generation, context, counts::all);
     this.loop = new StreamsLoop(names.application(), this, context);
-    this.meters =
-        new Meters(
-            context.metrics(),
-            "kind",
-            names.definition().kind(),
-            "definition",
-            names.definition().name(),
-            "generation",
-            Integer.toUnsignedString(names.generation()));
+    this.meters = new SignalMeters(names, context);
     this.sink =
         ResultSink.start(
             names.sinkGroup(),
@@ -137,7 +127,8 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
   public static SignalRun start(
       RunnableGeneration generation, ReplayerContext context, ForgottenUsers forgotten) {
     SignalRun run = new SignalRun(generation, context, forgotten);
-    run.measure();
+    run.meters.register(
+        run.counts, run.loop, run.copies, run.backup, run.sink, () -> run.problem().isEmpty());
     run.loop.start();
     return run;
   }
@@ -159,43 +150,6 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
 
   private static SignalNames names(RunnableGeneration generation, ReplayerContext context) {
     return new SignalNames(context.clusterName(), generation.definition(), generation.number());
-  }
-
-  private void measure() {
-    meters
-        .counter("byssus.signals.events", "Events read", counts::all)
-        .counter("byssus.signals.dead.letters", "Events kept as dead letters", counts::deadLetters)
-        .counter(
-            "byssus.signals.restored",
-            "Records read from Kafka changelog topics to restore local state",
-            loop::restored)
-        .gauge(
-            "byssus.signals.state.parts",
-            "Partitions of the definition's state store on this replayer, both active and standby",
-            copies::parts)
-        .gauge(
-            "byssus.signals.state.lag",
-            "How far the standby copies of the state store are behind their Kafka changelog, in"
-                + " offsets",
-            copies::lag)
-        .gauge(
-            "byssus.signals.running",
-            "1 if the definition runs on this replayer",
-            () -> problem().isEmpty() ? 1 : 0)
-        .gauge(
-            "byssus.signals.deleted.unread",
-            "Events (counted as offsets) that Kafka deleted before the definition read them; only"
-                + " losses detected in the last week are counted",
-            backup::deletedUnread)
-        .gauge("byssus.signals.lag", "Unprocessed events, in all processes", () -> lag)
-        .seconds(
-            "byssus.signals.behind",
-            "Time since the definition was last fully caught up",
-            () -> Math.max(0, CLOCK.millis() - reachedMs) / 1e3);
-    sink.measure(
-        meters.latency(
-                "byssus.signals.latency", "Time from writing an event until its result is readable")
-            ::record);
   }
 
   @Override
@@ -288,8 +242,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
   /** Returns whether all events that existed at the start are processed. */
   private boolean step(TopicClock time) throws ExecutionException, InterruptedException {
     time.step();
-    lag = time.lag();
-    reachedMs = Math.max(reachedMs, time.earliest());
+    meters.update(time);
     return time.begun();
   }
 
@@ -348,7 +301,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
             .setError(problem.isEmpty() ? refusal : problem)
             .setProgress(progress)
             .setRecords(counts.all())
-            .setLagRecords(lag)
+            .setLagRecords(meters.lag())
             .addAllWarnings(backup.warnings());
     events.addAllWarnings(plan.spec().warnings());
     eraser.warning().ifPresent(events::addWarnings);
@@ -375,6 +328,21 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
               }
             });
     return report.build();
+  }
+
+  @Override
+  public Optional<WorkTopics> workTopics(Topics any) {
+    // The clock begins after the retraction is decided, on which the topology depends.
+    return clock.map(known -> SignalStages.workTopics(names, plan));
+  }
+
+  @Override
+  public NextWork nextWork(Topics opened) {
+    forgotten.refresh(Duration.ZERO, context.kafka(), opened, context.clusterName());
+    boolean hasState =
+        SignalTopology.keepsEvents(plan.spec(), plan.retraction())
+            || SignalTopology.tracksRows(plan.spec());
+    return hasState ? loop.nextWork(opened) : NextWork.NONE;
   }
 
   @Override

@@ -2,10 +2,13 @@ package io.byssus.signals.run;
 
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.definitions.family.WorkTopics;
 import io.byssus.runtime.kafka.Topics;
+import io.byssus.signals.forget.ForgottenUsers;
 import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.topology.Retraction;
+import io.byssus.signals.topology.SignalPlan;
 import io.byssus.signals.topology.SignalTopology;
 import io.byssus.tables.TableFlow;
 import io.byssus.tables.TableGeneration;
@@ -43,6 +46,25 @@ public record SignalStages(Topics topics, ReplayerContext context) {
             before ->
                 Stream.concat(before.stream(), own(names, spec, retraction, inputs).stream())
                     .toList());
+  }
+
+  /** The topics of {@link #own}, those of the results, and the requests to forget users. */
+  static WorkTopics workTopics(SignalNames names, SignalPlan plan) {
+    var work = new WorkTopics();
+    plan.events().forEach(topic -> work.read(names.application(), topic));
+    plan.histories().values().forEach(topic -> work.read(names.application(), topic));
+    if (SignalTopology.keepsEvents(plan.spec(), plan.retraction())) {
+      work.read(names.application(), names.byUser());
+    }
+    if (SignalTopology.mergesResults(plan.spec(), plan.retraction())) {
+      work.read(names.application(), names.byResult());
+    }
+    names
+        .namespaces(plan.spec())
+        .keySet()
+        .forEach(table -> work.read(names.sinkGroup(), names.topics().topic(table)));
+    String forgotten = ForgottenUsers.partition(names.cluster()).topic();
+    return plan.spec().hasUsers() ? work.readDeferrable(names.forgetGroup(), forgotten) : work;
   }
 
   /** The stages of a generation, without those of its inputs. */

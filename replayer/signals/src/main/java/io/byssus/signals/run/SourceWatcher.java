@@ -30,7 +30,7 @@ final class SourceWatcher {
   private final Map<String, Duration> lifetimes = new HashMap<>();
 
   private final Map<String, Optional<Layout>> layouts = new HashMap<>();
-  private long checkedNanos = System.nanoTime();
+  private long checkedNanos = System.nanoTime() - INTERVAL_NANOS;
 
   private record Layout(Uuid id, int partitions) {}
 

@@ -49,7 +49,7 @@ public final class ResultTracker {
   private final boolean movesUsers;
 
   private final ObjLongConsumer<KeyedClaim> output;
-  private long nextRequest;
+  private volatile long nextRequest;
 
   /** The request that is being applied, and the key at which that continues; null if none is. */
   private Request forgetting;
@@ -192,7 +192,17 @@ public final class ResultTracker {
 
   /** Whether {@link #work} has something to do. */
   public boolean isBehind() {
-    return timers.firstMs() <= time() || !environment.forgottenFrom(nextRequest).isEmpty();
+    return timers.firstMs() <= time() || hasRequests();
+  }
+
+  /** Whether a request to forget a user is not applied yet. Any thread may call it. */
+  public boolean hasRequests() {
+    return !environment.forgottenFrom(nextRequest).isEmpty();
+  }
+
+  /** No entry expires before this time. */
+  public long dueMs() {
+    return timers.firstMs();
   }
 
   /** Applies requests to forget users and deletes expired entries, at least one step of each. */

@@ -219,13 +219,13 @@ final class EventReader {
         : place.map(at -> at.partition() + "-" + at.offset()).orElse("");
   }
 
-  private static List<Map<String, Object>> apply(EventFunction function, Map<String, Object> event)
+  private List<Map<String, Object>> apply(EventFunction function, Map<String, Object> event)
       throws BadEventException {
     try {
       return function.apply(event);
     } catch (Exception | LinkageError | StackOverflowError e) {
       // Whatever others' code does, it must not stop the events behind this one.
-      throw new BadEventException(function.getClass().getName() + ": " + e);
+      throw new BadEventException(source.function().orElseThrow() + ": " + e);
     }
   }
 

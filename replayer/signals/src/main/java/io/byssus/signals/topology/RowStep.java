@@ -12,16 +12,13 @@ import io.byssus.sinks.tracking.Envelope;
 import io.byssus.sinks.tracking.RowProjection;
 import io.byssus.sinks.tracking.RowTracker;
 import io.byssus.sinks.tracking.TrackedChange;
+import io.byssus.sinks.tracking.TrackerDriver;
 import io.byssus.tables.ComputedTime;
-import io.byssus.tables.ControlRecords;
 import io.byssus.tables.TableRecord;
 import io.byssus.tables.namespace.NamespaceOrigin;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.header.internals.RecordHeaders;
-import org.apache.kafka.streams.processor.Cancellable;
-import org.apache.kafka.streams.processor.PunctuationType;
 import org.apache.kafka.streams.processor.api.Processor;
 import org.apache.kafka.streams.processor.api.ProcessorContext;
 import org.apache.kafka.streams.processor.api.Record;
@@ -30,7 +27,8 @@ import org.apache.kafka.streams.processor.api.Record;
  * Passes the real changes of a table's rows to a {@link ReadStep}, as {@link TableRow} encodes
  * them.
  */
-final class RowStep implements Processor<byte[], byte[], byte[], byte[]>, RowProjection {
+final class RowStep
+    implements Processor<byte[], byte[], byte[], byte[]>, RowProjection, TrackerDriver.Step {
   /** Marks a record for the {@code DueTimes}, which the {@link ReadStep} passes on. */
   static final String DUE_TIME = "due-time";
 
@@ -38,10 +36,7 @@ final class RowStep implements Processor<byte[], byte[], byte[], byte[]>, RowPro
   static final String SNAPSHOT = "snapshot";
 
   /** For each partition of each table; all may share one transaction, which must not time out. */
-  private static final long MAX_WORK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
-
-  private static final Duration BEHIND_WAKE = Duration.ofMillis(20);
-  private static final Duration WAKE = Duration.ofSeconds(1);
+  private static final Duration WORK_BUDGET = Duration.ofMillis(5);
 
   /** How a change source begins the envelope of an update. */
   private static final ByteString UPDATE = ByteString.copyFromUtf8("{\"op\":\"u\"");
@@ -55,10 +50,7 @@ final class RowStep implements Processor<byte[], byte[], byte[], byte[]>, RowPro
 
   private ProcessorContext<byte[], byte[]> context;
   private RowTracker tracker;
-  private Cancellable wake;
-
-  /** Negative until this instance of the task has published a time. */
-  private long publishedDueMs;
+  private TrackerDriver driver;
 
   /** Whether the current record is an update. Compaction may have removed the row's insertion. */
   private boolean updating;
@@ -75,14 +67,13 @@ final class RowStep implements Processor<byte[], byte[], byte[], byte[]>, RowPro
   @Override
   public void init(ProcessorContext<byte[], byte[]> opened) {
     context = opened;
-    publishedDueMs = -1;
     tracker =
         new RowTracker(
             BufferedStores.open(context, store, BufferedStores.SMALL_BUFFER_BYTES),
             table.input().isDerived(),
             this,
             this::send);
-    wake = context.schedule(BEHIND_WAKE, PunctuationType.WALL_CLOCK_TIME, this::work);
+    driver = new TrackerDriver(context, tracker, this, WORK_BUDGET);
   }
 
   @Override
@@ -103,43 +94,33 @@ final class RowStep implements Processor<byte[], byte[], byte[], byte[]>, RowPro
 
   @Override
   public void process(Record<byte[], byte[]> record) {
+    driver.apply(record, ComputedTime.of(record.headers(), record.timestamp()));
+  }
+
+  @Override
+  public void beforeWork() {
     environment.refreshForgotten();
-    long offset = context.recordMetadata().orElseThrow().offset();
-    long nowMs = context.currentSystemTimeMs();
-    boolean control = ControlRecords.isKey(record.key());
-    try {
-      long timeMs = ComputedTime.of(record.headers(), record.timestamp());
-      tracker.apply(record.key(), record.value(), offset, timeMs, nowMs);
-    } catch (RowTracker.UnreadableException e) {
-      if (control) {
-        // It may be a sweep of a newer release, which must not be skipped.
-        throw e;
-      }
-      var headers = new RecordHeaders();
-      headers.add(TableRow.UNREADABLE, BadEventException.why(e).getBytes(UTF_8));
-      context.forward(record.withHeaders(headers));
-    }
-    if (control) {
-      work(nowMs);
-    } else if (publishedDueMs < 0 || dueMs(nowMs) < publishedDueMs) {
-      publishDueTime(nowMs);
-    }
+  }
+
+  @Override
+  public void unreadable(Record<byte[], byte[]> record, RowTracker.UnreadableException cause) {
+    var headers = new RecordHeaders();
+    headers.add(TableRow.UNREADABLE, BadEventException.why(cause).getBytes(UTF_8));
+    context.forward(record.withHeaders(headers));
   }
 
   /** After the first load only a backlog counts, so that a step that keeps up publishes nothing. */
-  private long dueMs(long nowMs) {
+  @Override
+  public long dueMs(long nowMs) {
     return environment.isLoading() || tracker.isBehind(nowMs) ? tracker.dueMs() : Timers.NEVER;
   }
 
-  private void publishDueTime(long nowMs) {
-    long dueMs = dueMs(nowMs);
-    if (dueMs != publishedDueMs) {
-      publishedDueMs = dueMs;
-      byte[] key = (store + " " + context.taskId().partition()).getBytes(UTF_8);
-      var record = new Record<>(key, Longs.toByteArray(dueMs), nowMs);
-      record.headers().add(DUE_TIME, new byte[0]);
-      context.forward(record);
-    }
+  @Override
+  public void publish(long dueMs, long nowMs) {
+    byte[] key = (store + " " + context.taskId().partition()).getBytes(UTF_8);
+    var record = new Record<>(key, Longs.toByteArray(dueMs), nowMs);
+    record.headers().add(DUE_TIME, new byte[0]);
+    context.forward(record);
   }
 
   private void send(TrackedChange change) {
@@ -159,15 +140,11 @@ final class RowStep implements Processor<byte[], byte[], byte[], byte[]>, RowPro
     }
   }
 
-  private void work(long nowMs) {
-    wake.cancel();
-    environment.refreshForgotten();
-    long end = System.nanoTime() + MAX_WORK_NANOS;
-    tracker.work(nowMs, () -> System.nanoTime() - end < 0);
-    publishDueTime(nowMs);
-    wake =
-        context.schedule(
-            isBehind() ? BEHIND_WAKE : WAKE, PunctuationType.WALL_CLOCK_TIME, this::work);
+  @Override
+  public void close() {
+    if (driver != null) {
+      driver.close();
+    }
   }
 
   /** Whether work is left that needs neither records nor a later time. */

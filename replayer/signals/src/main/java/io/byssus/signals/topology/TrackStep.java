@@ -3,6 +3,7 @@ package io.byssus.signals.topology;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.byssus.expressions.JsonValues;
+import io.byssus.replayer.streams.WorkSchedule;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.SignalKey;
 import io.byssus.signals.state.Claim;
@@ -16,9 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import org.apache.kafka.streams.processor.Cancellable;
-import org.apache.kafka.streams.processor.PunctuationType;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.streams.processor.api.ProcessorContext;
 import org.apache.kafka.streams.processor.api.Record;
 
@@ -28,17 +27,15 @@ import org.apache.kafka.streams.processor.api.Record;
  * counts as a result, so that only a repetition of the event can retract it, and only from its
  * earlier key.
  */
-final class TrackStep extends ReadStep {
+final class TrackStep extends ReadStep implements WorkSchedule.Work {
   /** For each partition of each input; all may share one transaction, which must not time out. */
-  private static final long MAX_WORK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+  private static final Duration WORK_BUDGET = Duration.ofMillis(5);
 
   /** With keys of this length, the tracker's entry for a result still fits into one record. */
   private static final int MAX_KEY_LENGTH = 512 << 10;
 
-  private static final Duration BEHIND_WAKE = Duration.ofMillis(20);
-
   /** No record announces a request to forget a user, so the list of requests is polled. */
-  private static final Duration WAKE = Duration.ofSeconds(5);
+  private static final Duration MAX_WAIT = Duration.ofSeconds(5);
 
   private final UserComputation.Input input;
   private final String store;
@@ -55,7 +52,7 @@ final class TrackStep extends ReadStep {
 
   private ProcessorContext<byte[], Outgoing> context;
   private ResultTracker tracker;
-  private Cancellable wake;
+  private WorkSchedule schedule;
   private long keyLength;
 
   private record Event(UserComputation.Kept kept, String owner) {}
@@ -92,7 +89,7 @@ final class TrackStep extends ReadStep {
             spec,
             input.source(),
             this::send);
-    scheduleWork();
+    schedule = new WorkSchedule(context, this, WORK_BUDGET, MAX_WAIT);
   }
 
   @Override
@@ -147,6 +144,7 @@ final class TrackStep extends ReadStep {
       claims.add(new KeyedClaim(event.kept().by(), claim));
     }
     tracker.update(result, claims, timestampMs);
+    schedule.recordProcessed();
   }
 
   private Optional<ResultTracker.Result> result(byte[] key) {
@@ -174,17 +172,26 @@ final class TrackStep extends ReadStep {
     context.forward(new Record<>(claim.key().getBytes(UTF_8), value, timestampMs, onwardHeaders()));
   }
 
-  private void scheduleWork() {
-    wake =
-        context.schedule(
-            tracker.isBehind() ? BEHIND_WAKE : WAKE, PunctuationType.WALL_CLOCK_TIME, this::work);
+  @Override
+  public long dueMs(long nowMs) {
+    return tracker.isBehind() ? 0 : tracker.dueMs();
   }
 
-  private void work(long systemTimeMs) {
-    wake.cancel();
-    long end = System.nanoTime() + MAX_WORK_NANOS;
-    tracker.work(systemTimeMs, () -> System.nanoTime() - end < 0);
-    scheduleWork();
+  @Override
+  public void run(long nowMs, BooleanSupplier mayContinue) {
+    tracker.work(nowMs, mayContinue);
+  }
+
+  @Override
+  public boolean hasRequests() {
+    return tracker.hasRequests();
+  }
+
+  @Override
+  public void close() {
+    if (schedule != null) {
+      schedule.close();
+    }
   }
 
   /** Whether work is left that needs neither records nor a later time. */

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
+import io.byssus.replayer.streams.WorkSchedule;
 import io.byssus.signals.spec.SignalKey;
 import io.byssus.signals.state.Claim;
 import io.byssus.signals.state.Commit;
@@ -14,19 +15,17 @@ import io.byssus.sinks.tracking.DueTimes;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.OptionalLong;
-import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeaders;
-import org.apache.kafka.streams.processor.Cancellable;
-import org.apache.kafka.streams.processor.PunctuationType;
 import org.apache.kafka.streams.processor.api.Processor;
 import org.apache.kafka.streams.processor.api.ProcessorContext;
 import org.apache.kafka.streams.processor.api.Record;
 import org.apache.kafka.streams.processor.api.RecordMetadata;
 
 /** Connects a {@link PartitionState} to Kafka Streams: its events, its timers and its output. */
-final class UserStep implements Processor<byte[], byte[], byte[], Outgoing> {
+final class UserStep implements Processor<byte[], byte[], byte[], Outgoing>, WorkSchedule.Work {
   static final String USERS = "users";
   static final String TIMERS = "timers";
 
@@ -34,10 +33,10 @@ final class UserStep implements Processor<byte[], byte[], byte[], Outgoing> {
   private static final long MAX_BUFFERED_BYTES = Runtime.getRuntime().maxMemory() / 64;
 
   /** For all partitions together: they may share one transaction, which must not time out. */
-  private static final long MAX_WORK_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+  private static final Duration WORK_BUDGET = Duration.ofMillis(200);
 
-  private static final long BEHIND_WAKE_MILLIS = 20;
-  private static final long MIN_WAKE_MILLIS = 500;
+  /** Records and timers announce all work, so none is polled for. */
+  private static final Duration MAX_WAIT = Duration.ofDays(1);
 
   private static final byte[] NO_VALUE = {};
 
@@ -48,8 +47,7 @@ final class UserStep implements Processor<byte[], byte[], byte[], Outgoing> {
   private final EventCounts counts;
   private ProcessorContext<byte[], Outgoing> context;
   private PartitionState state;
-  private Cancellable wake;
-  private long wakeMs = Step.NEVER;
+  private WorkSchedule schedule;
 
   /** The partition in which probes arrive; null before the first. */
   private TopicPartition probed;
@@ -102,10 +100,10 @@ final class UserStep implements Processor<byte[], byte[], byte[], Outgoing> {
             BufferedStores.open(context, role.name(TIMERS), BufferedStores.SMALL_BUFFER_BYTES),
             this::send);
     // After an aborted transaction, Streams initializes the same instance again.
-    wakeMs = Step.NEVER;
     probedMs = Long.MIN_VALUE;
     respondedMs = Long.MIN_VALUE;
-    scheduleWork(BEHIND_WAKE_MILLIS);
+    schedule =
+        new WorkSchedule(context, this, WORK_BUDGET.dividedBy(plan.spec().partitions()), MAX_WAIT);
   }
 
   @Override
@@ -127,7 +125,7 @@ final class UserStep implements Processor<byte[], byte[], byte[], Outgoing> {
     } else {
       state.add(record.key(), event, record.timestamp(), commit);
     }
-    scheduleWork(MIN_WAKE_MILLIS);
+    schedule.recordProcessed();
   }
 
   /** Responds to the probes whose work is done, in the transaction of that work's last output. */
@@ -195,31 +193,22 @@ final class UserStep implements Processor<byte[], byte[], byte[], Outgoing> {
     context.forward(new Record<>(problem.key().getBytes(UTF_8), value, timestampMs, headers));
   }
 
-  /** Not at a fixed rate: each punctuation makes a transaction, even if nothing is due. */
-  private void scheduleWork(long waitIfBehindMs) {
-    long nowMs = context.currentSystemTimeMs();
-    long dueMs =
-        state.isBehind()
-            ? nowMs + waitIfBehindMs
-            : Math.max(nowMs + MIN_WAKE_MILLIS, state.dueMs(nowMs));
-    if (dueMs < wakeMs) {
-      if (wake != null) {
-        wake.cancel();
-      }
-      wakeMs = dueMs;
-      wake =
-          context.schedule(
-              Duration.ofMillis(dueMs - nowMs), PunctuationType.WALL_CLOCK_TIME, this::work);
-    }
+  @Override
+  public long dueMs(long nowMs) {
+    return state.isBehind() ? 0 : state.dueMs(nowMs);
   }
 
-  private void work(long systemTimeMs) {
-    wake.cancel();
-    wakeMs = Step.NEVER;
-    long end = System.nanoTime() + MAX_WORK_NANOS / plan.spec().partitions();
-    state.work(systemTimeMs, () -> System.nanoTime() - end < 0);
+  @Override
+  public void run(long nowMs, BooleanSupplier mayContinue) {
+    state.work(nowMs, mayContinue);
     respond();
-    scheduleWork(BEHIND_WAKE_MILLIS);
+  }
+
+  @Override
+  public void close() {
+    if (schedule != null) {
+      schedule.close();
+    }
   }
 
   /** Whether work is left that needs neither events nor a later time. */

@@ -69,6 +69,11 @@ public record MemcachedSpec(List<HostPort> addresses, String key, Duration fillT
   }
 
   @Override
+  public boolean canSleep() {
+    return true;
+  }
+
+  @Override
   public boolean isOutside() {
     return true;
   }

@@ -73,6 +73,11 @@ public record NamespacesSpec(NameTemplate template) implements RowTargetSpec {
   }
 
   @Override
+  public boolean canSleep() {
+    return true;
+  }
+
+  @Override
   public boolean isOutside() {
     return false;
   }

@@ -114,6 +114,12 @@ public record OpenSearchSpec(
     return List.of(Endpoints.of("opensearch", url));
   }
 
+  /** The sink keeps checking its aliases, and repairs late writes in the background. */
+  @Override
+  public boolean canSleep() {
+    return false;
+  }
+
   @Override
   public boolean isOutside() {
     return true;

@@ -107,6 +107,12 @@ public record RedisSpec(
     return List.of(Endpoints.of(KEY, address.toString()));
   }
 
+  /** A sink that writes rows must notice that Redis has restarted and lost them. */
+  @Override
+  public boolean canSleep() {
+    return mode != Mode.WRITE;
+  }
+
   @Override
   public boolean isOutside() {
     return true;

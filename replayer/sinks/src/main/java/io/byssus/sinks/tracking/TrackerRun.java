@@ -1,6 +1,8 @@
 package io.byssus.sinks.tracking;
 
+import io.byssus.definitions.family.NextWork;
 import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.definitions.family.WorkTopics;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.definitions.v1.PartStatus.Role;
 import io.byssus.replayer.OffsetBackup;
@@ -80,6 +82,16 @@ public final class TrackerRun implements StreamsLoop.Application, AutoCloseable 
             .filter(metric -> plan.input().equals(metric.getKey().tags().get("topic")))
             .mapToLong(metric -> ((Number) metric.getValue().metricValue()).longValue())
             .sum();
+  }
+
+  /** Adds the application's input, and returns {@code work}. */
+  public WorkTopics addTo(WorkTopics work) {
+    return work.read(plan.application(), plan.input());
+  }
+
+  /** When a row expires, or a sweep continues. Blocks on Kafka. */
+  public NextWork nextWork(Topics topics) {
+    return loop.nextWork(topics);
   }
 
   /** The application's state, as a part with a name. */

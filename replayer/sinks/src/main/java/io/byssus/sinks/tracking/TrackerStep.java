@@ -5,12 +5,10 @@ import com.google.common.primitives.Longs;
 import io.byssus.replayer.streams.SortedStore;
 import io.byssus.sinks.tracking.TrackedChange.Cause;
 import io.byssus.sinks.tracking.TrackerFormat.Encoded;
-import io.byssus.tables.ControlRecords;
 import io.byssus.tables.TableRecord;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.IntUnaryOperator;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
@@ -18,8 +16,6 @@ import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.AutoOffsetReset;
 import org.apache.kafka.streams.Topology;
-import org.apache.kafka.streams.processor.Cancellable;
-import org.apache.kafka.streams.processor.PunctuationType;
 import org.apache.kafka.streams.processor.StreamPartitioner;
 import org.apache.kafka.streams.processor.api.Processor;
 import org.apache.kafka.streams.processor.api.ProcessorContext;
@@ -29,25 +25,24 @@ import org.apache.kafka.streams.state.Stores;
 
 /** Connects a {@link RowTracker} and a {@link TrackerFormat} to Kafka Streams. */
 public final class TrackerStep
-    implements Processor<byte[], byte[], byte[], TrackerStep.Routed>, RowTracker.Output {
+    implements Processor<byte[], byte[], byte[], TrackerStep.Routed>,
+        RowTracker.Output,
+        TrackerDriver.Step {
   /** The name of the state store. */
   public static final String STORE = "rows";
 
   /** For each partition; all may share one transaction, which must not time out. */
-  private static final long MAX_WORK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+  private static final Duration WORK_BUDGET = Duration.ofMillis(10);
 
   private static final String TIME_HEADER = "time";
   private static final String INPUT_HEADER = "input";
   private static final String LOG_HEADER = "log";
   private static final String SERVER_HEADER = "server";
-  private static final Duration BEHIND_WAKE = Duration.ofMillis(20);
-  private static final Duration WAKE = Duration.ofSeconds(1);
 
   private final TrackerPlan plan;
   private ProcessorContext<byte[], Routed> context;
   private RowTracker tracker;
-  private Cancellable wake;
-  private long publishedDueMs = -1;
+  private TrackerDriver driver;
 
   /** The value and the offset of the last input record. */
   private byte[] value;
@@ -100,29 +95,19 @@ public final class TrackerStep
             plan.derived(),
             plan.format(),
             this);
-    schedule(BEHIND_WAKE);
+    driver = new TrackerDriver(context, tracker, this, WORK_BUDGET);
   }
 
   @Override
   public void process(Record<byte[], byte[]> record) {
     offset = context.recordMetadata().orElseThrow().offset();
     value = record.value();
-    long nowMs = context.currentSystemTimeMs();
-    boolean control = ControlRecords.isKey(record.key());
-    try {
-      tracker.apply(record.key(), record.value(), offset, record.timestamp(), nowMs);
-    } catch (RowTracker.UnreadableException e) {
-      if (control) {
-        // It may be a sweep of a newer version, which must not be skipped.
-        throw e;
-      }
-      sendToSamePartition(plan.format().unreadable(record.key(), record.value(), e.getMessage()));
-    }
-    if (control) {
-      work(nowMs);
-    } else if (publishedDueMs < 0 || tracker.dueMs() < publishedDueMs) {
-      publishDueTime(nowMs);
-    }
+    driver.apply(record, record.timestamp());
+  }
+
+  @Override
+  public void unreadable(Record<byte[], byte[]> record, RowTracker.UnreadableException cause) {
+    sendToSamePartition(plan.format().unreadable(record.key(), record.value(), cause.getMessage()));
   }
 
   @Override
@@ -190,25 +175,24 @@ public final class TrackerStep
     return header == null ? absent : Longs.fromByteArray(header.value());
   }
 
-  private void publishDueTime(long nowMs) {
-    if (plan.format().publishesDueTimes() && tracker.dueMs() != publishedDueMs) {
-      publishedDueMs = tracker.dueMs();
+  @Override
+  public long dueMs(long nowMs) {
+    return tracker.dueMs();
+  }
+
+  @Override
+  public void publish(long dueMs, long nowMs) {
+    if (plan.format().publishesDueTimes()) {
       var routed =
-          new Routed(
-              DueTimes.topic(plan.application()), count -> 0, Longs.toByteArray(publishedDueMs));
+          new Routed(DueTimes.topic(plan.application()), count -> 0, Longs.toByteArray(dueMs));
       context.forward(new Record<>(Ints.toByteArray(context.taskId().partition()), routed, nowMs));
     }
   }
 
-  private void work(long nowMs) {
-    wake.cancel();
-    long end = System.nanoTime() + MAX_WORK_NANOS;
-    tracker.work(nowMs, () -> System.nanoTime() - end < 0);
-    publishDueTime(nowMs);
-    schedule(tracker.isBehind(nowMs) ? BEHIND_WAKE : WAKE);
-  }
-
-  private void schedule(Duration delay) {
-    wake = context.schedule(delay, PunctuationType.WALL_CLOCK_TIME, this::work);
+  @Override
+  public void close() {
+    if (driver != null) {
+      driver.close();
+    }
   }
 }

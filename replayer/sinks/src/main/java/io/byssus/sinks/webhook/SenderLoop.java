@@ -80,6 +80,10 @@ final class SenderLoop implements AutoCloseable {
     return this;
   }
 
+  SenderProgress progress() {
+    return new SenderProgress(plan);
+  }
+
   DeliveryQueue queue() {
     return queue;
   }

@@ -2,8 +2,10 @@ package io.byssus.sinks.webhook;
 
 import io.byssus.clustermap.health.PartStates;
 import io.byssus.definitions.family.GenerationRun;
+import io.byssus.definitions.family.NextWork;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.definitions.family.WorkTopics;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.definitions.v1.PartStatus.Reason;
@@ -19,7 +21,6 @@ import io.byssus.sinks.SinkLetters;
 import io.byssus.sinks.SinkSpec;
 import io.byssus.sinks.delivery.Cursor;
 import io.byssus.sinks.delivery.DeliveryQueue;
-import io.byssus.sinks.delivery.HandoverPlanner;
 import io.byssus.sinks.delivery.ReceiverState;
 import io.byssus.sinks.tracking.TrackerPlan;
 import io.byssus.sinks.tracking.TrackerRun;
@@ -41,13 +42,12 @@ import java.util.stream.Stream;
 /**
  * Runs a generation of a webhook. Its tracker always runs. Its sender runs after the first load:
  * always if it stores responses, and otherwise only while the generation serves. Owns the thread
- * that decides this and plans handovers.
+ * that decides this.
  */
 public final class WebhookRun implements GenerationRun {
   private static final Clock CLOCK = Clock.systemUTC();
   private static final Duration WAITING = Duration.ofMillis(200);
   private static final Duration IDLE = Duration.ofMillis(500);
-  private static final Duration REPORTED_STALL = Duration.ofSeconds(30);
   private static final Map<String, String> REPLAY_SETTINGS =
       Map.of("cleanup.policy", "delete", "retention.ms", "" + Duration.ofDays(7).toMillis());
 
@@ -64,13 +64,13 @@ public final class WebhookRun implements GenerationRun {
   private final TrackerRun tracker;
   private final Optional<ResultSink> results;
   private final ServiceLoop loop;
+  private final HandoverRun handovers;
   private volatile Optional<SenderLoop> sender = Optional.empty();
   private volatile GenerationState state;
   private volatile boolean urlReplaced;
   private volatile boolean loaded;
   private volatile long loadLag;
   private volatile String progress = "";
-  private volatile String handoverProblem = "";
 
   /** The copy of the sending group's offsets, which also has the warnings of its series. */
   private volatile Optional<OffsetBackup> offsets = Optional.empty();
@@ -98,6 +98,8 @@ public final class WebhookRun implements GenerationRun {
             .onExit(this::stopSender)
             .closeTimeout(Duration.ofSeconds(15))
             .build(this::run);
+    this.handovers =
+        new HandoverRun(number, spec, context, loop, () -> state == GenerationState.SERVING);
     this.meters =
         new WebhookMeters(context.metrics(), names.sink(), number, this::status, this::lag);
     this.tracker =
@@ -172,14 +174,14 @@ public final class WebhookRun implements GenerationRun {
           var created = new SenderLoop(plan, backup, meters, this::defersCalls, context, CLOCK);
           sender = Optional.of(created.start());
         } else {
-          handOver(sender.get(), outputs, topics);
+          handovers.step(sender.get(), outputs, topics, backup);
         }
         if (kept != wasKept) {
           urlReplaced = kept && outputs.serving().filter(this::hasSameUrl).isEmpty();
           wasKept = kept;
         }
         progress = "";
-        handoverProblem = "";
+        handovers.reset();
         loop.succeeded();
       } while (loop.pause(IDLE));
     }
@@ -241,56 +243,6 @@ public final class WebhookRun implements GenerationRun {
             : Cursor.notifying(generation, ends.get(partition), replay, CLOCK.millis());
   }
 
-  private void handOver(SenderLoop running, TrackerOutputs outputs, Topics topics) {
-    Map<Integer, Cursor> waiting = running.queue().awaitingHandover();
-    // A replayer that has not yet received a later switch must not hand the partitions back.
-    if (waiting.isEmpty() || outputs.serving().filter(it -> it.number() == number).isEmpty()) {
-      return;
-    }
-    int from = waiting.values().iterator().next().generation();
-    waiting.values().removeIf(cursor -> cursor.generation() != from);
-    try (var both = new HandoverOutputs(from, number, outputs, topics, context, CLOCK)) {
-      var planner = new HandoverPlanner(from, number, both);
-      if (await(planner)) {
-        planner
-            .gap()
-            .map(gap -> WebhookWarnings.handover(from, gap, planner.comparison(), spec.replay()))
-            .ifPresent(offsets.orElseThrow()::addWarning);
-        waiting.forEach(
-            (partition, cursor) ->
-                running
-                    .queue()
-                    .handOver(
-                        partition,
-                        cursor,
-                        planner.plan(partition, cursor, spec.replay(), CLOCK.millis())));
-        running.wakeUp();
-      }
-    }
-  }
-
-  /** Returns false if the generation stopped serving meanwhile. */
-  private boolean await(HandoverPlanner planner) {
-    for (int awaited = planner.awaited();
-        !planner.step(CLOCK.millis());
-        awaited = planner.awaited()) {
-      progress =
-          "handover: waiting for generation %d to process its input".formatted(planner.awaited());
-      handoverProblem =
-          planner.stalledFor(CLOCK.millis()).compareTo(REPORTED_STALL) < 0
-              ? ""
-              : ("no requests are sent, because the handover waits for generation %d, which makes"
-                      + " no progress; check its part 'rows', and the definitions and change"
-                      + " sources that it reads")
-                  .formatted(planner.awaited());
-      boolean advanced = awaited != planner.awaited();
-      if (state != GenerationState.SERVING || !(advanced || loop.pause(WAITING))) {
-        return false;
-      }
-    }
-    return true;
-  }
-
   private void stopSender() {
     sender.ifPresent(SenderLoop::close);
     sender = Optional.empty();
@@ -338,7 +290,7 @@ public final class WebhookRun implements GenerationRun {
                 secrets.problem(),
                 sender.map(SenderLoop::problem).orElse(""),
                 loop.lastError(),
-                handoverProblem)
+                handovers.problem())
             .filter(it -> !it.isEmpty())
             .findFirst()
             .orElse("");
@@ -348,7 +300,7 @@ public final class WebhookRun implements GenerationRun {
             .setError(problem)
             .setRecords(meters.accepted())
             .setLagRecords(lag())
-            .setProgress(progress);
+            .setProgress(progress + handovers.progress());
     if (problem.isEmpty()) {
       part.setError(ReceiverProblem.of(status()));
       part.setReason(part.getError().isEmpty() ? Reason.REASON_UNSPECIFIED : Reason.TARGET_FAILING);
@@ -368,6 +320,21 @@ public final class WebhookRun implements GenerationRun {
               .formatted(meters.deadLetters(), names.sink()));
     }
     return part.build();
+  }
+
+  @Override
+  public Optional<WorkTopics> workTopics(Topics topics) {
+    WorkTopics work = tracker.addTo(new WorkTopics());
+    Optional<SenderLoop> sending = sender;
+    sending.ifPresent(running -> running.progress().addTo(work));
+    boolean sends = spec.store() || state == GenerationState.SERVING;
+    return Optional.of(work).filter(any -> loaded && sends == sending.isPresent());
+  }
+
+  @Override
+  public NextWork nextWork(Topics topics) {
+    boolean sending = sender.filter(running -> !running.progress().isFinished(topics)).isPresent();
+    return sending ? NextWork.NOW : tracker.nextWork(topics);
   }
 
   @Override

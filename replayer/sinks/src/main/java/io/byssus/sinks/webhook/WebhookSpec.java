@@ -130,6 +130,11 @@ public record WebhookSpec(
   }
 
   @Override
+  public boolean canSleep() {
+    return true;
+  }
+
+  @Override
   public boolean isOutside() {
     return true;
   }

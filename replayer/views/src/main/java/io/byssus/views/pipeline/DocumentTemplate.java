@@ -2,6 +2,7 @@ package io.byssus.views.pipeline;
 
 import com.google.protobuf.NullValue;
 import io.byssus.client.views.DocumentFunction;
+import io.byssus.definitions.family.Plugins;
 import io.byssus.expressions.CelExpression;
 import io.byssus.expressions.ExpressionTree;
 import io.byssus.expressions.JsonNumbers;
@@ -11,6 +12,7 @@ import io.byssus.expressions.QuotedNumber;
 import io.byssus.tables.TableRecord.TooLarge;
 import io.byssus.views.spec.RowExpression;
 import io.byssus.views.spec.ViewSpec;
+import java.lang.reflect.Proxy;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -104,9 +106,12 @@ public final class DocumentTemplate {
   private byte[] apply(DocumentFunction made, Map<String, Object> row) {
     try {
       return write(Objects.requireNonNull(made.apply(plain(row)), "it returned null"), row);
+    } catch (Plugins.Suspended e) {
+      throw e;
     } catch (Exception | Error e) {
       // Whatever others' code does, it must not stop the documents behind this one.
-      return marker(made.getClass().getName() + ": " + e);
+      return marker(
+          (Proxy.isProxyClass(made.getClass()) ? made : made.getClass().getName()) + ": " + e);
     }
   }
 

@@ -30,6 +30,8 @@ final class EpochSource {
   /** Capture answers each request with a cut, so a longer silence has a cause. */
   private static final long SILENCE_NANOS = 3 * Cut.REQUEST_INTERVAL.toNanos();
 
+  private static final int MAX_UNREAD_CUTS = 2_000;
+
   final SinkFeed feed;
   private final ViewSource source;
   private final boolean hasCuts;
@@ -76,9 +78,28 @@ final class EpochSource {
     targetedAt = usableAt;
     obstacle = "";
     feed.assign(added);
-    if (added.contains(cuts) && consumer.committed(Set.of(cuts)).get(cuts) == null) {
+    if (added.contains(cuts) && needsOnlyNewCuts(consumer, added)) {
       consumer.seekToEnd(Set.of(cuts));
     }
+  }
+
+  /**
+   * After a sleep, many cuts may have been written for other views, while few rows have changed.
+   */
+  private boolean needsOnlyNewCuts(Consumer<?, ?> consumer, Collection<TopicPartition> added) {
+    Set<TopicPartition> own =
+        added.stream()
+            .filter(one -> one.equals(cuts) || topics.contains(one.topic()))
+            .collect(Collectors.toSet());
+    Map<TopicPartition, OffsetAndMetadata> committed = consumer.committed(own);
+    if (committed.get(cuts) == null) {
+      return true;
+    }
+    Map<TopicPartition, Long> unread = new HashMap<>(consumer.endOffsets(own));
+    unread.replaceAll(
+        (one, end) -> committed.get(one) == null ? end : end - committed.get(one).offset());
+    return unread.remove(cuts) > MAX_UNREAD_CUTS
+        && unread.values().stream().mapToLong(Long::longValue).sum() < CutQueue.EPOCH_RECORDS;
   }
 
   /** Takes this input's share of a poll. */

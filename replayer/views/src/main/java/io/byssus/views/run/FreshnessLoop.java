@@ -30,7 +30,7 @@ import org.apache.kafka.clients.producer.Producer;
  * read that time. Owns one thread.
  */
 final class FreshnessLoop implements AutoCloseable {
-  private static final Duration INTERVAL = Duration.ofSeconds(2);
+  private static final Duration INTERVAL = Freshness.INTERVAL;
   private static final Duration STEP = Duration.ofMillis(200);
 
   /** Capture of an earlier format may not respond to probes. */

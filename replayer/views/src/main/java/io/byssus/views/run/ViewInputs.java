@@ -4,13 +4,14 @@ import io.byssus.client.views.DocumentFunction;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.definitions.family.WorkTopics;
 import io.byssus.replayer.OffsetBackup;
-import io.byssus.replayer.PluginClasses;
 import io.byssus.runtime.kafka.TopicSpec;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.sinks.ResultTopics;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableName;
+import io.byssus.tables.TopicClock.Stage;
 import io.byssus.tables.ViewNames;
 import io.byssus.views.pipeline.DocumentTemplate;
 import io.byssus.views.pipeline.UsedColumns;
@@ -18,6 +19,7 @@ import io.byssus.views.pipeline.ViewLayout;
 import io.byssus.views.pipeline.ViewPlan;
 import io.byssus.views.spec.ViewSource;
 import io.byssus.views.spec.ViewSpec;
+import io.byssus.views.spec.ViewStages;
 import io.byssus.views.spec.ViewTable;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -81,8 +83,20 @@ record ViewInputs(ViewNames names, ViewSpec spec, ViewPlan plan, List<ViewSource
 
   /** What makes its documents. */
   DocumentTemplate template(ReplayerContext context) {
-    var plugins = new PluginClasses<>(context.plugins(), DocumentFunction.class);
-    return new DocumentTemplate(spec, spec.function().map(plugins::make), plan.layout());
+    return new DocumentTemplate(
+        spec,
+        spec.function().map(name -> context.classes().create(DocumentFunction.class, name)),
+        plan.layout());
+  }
+
+  /** The topics of all stages. */
+  WorkTopics workTopics() {
+    var work = new WorkTopics();
+    for (Stage stage :
+        ViewStages.of(spec, sources, sources, topic -> Topics.partitions(topic, 1))) {
+      stage.partitions().forEach(partition -> work.read(stage.group(), partition.topic()));
+    }
+    return work;
   }
 
   UsedColumns columns() {

@@ -20,23 +20,32 @@ final class ViewLag {
   /** When measurements began; 0 before that. It replaces an unknown {@link #asOfMs} in the age. */
   private volatile long measuredFromMs;
 
-  ViewLag(Clock clock, Meters meters) {
+  private ViewLag(Clock clock, Meters meters) {
     this.clock = clock;
     reachedMs = clock.millis();
+    meters.seconds(
+        "byssus.views.staleness",
+        "The readable documents include every commit of their databases that is older than this",
+        () -> measuredFromMs == 0 ? Double.NaN : stalenessMs() / 1e3);
+  }
+
+  /** Exports only the staleness, because a sleeping view has nothing to process. */
+  static ViewLag asleep(Clock clock, Meters meters) {
+    return new ViewLag(clock, meters);
+  }
+
+  static ViewLag awake(Clock clock, Meters meters) {
+    var lag = new ViewLag(clock, meters);
     meters
         .gauge(
             "byssus.views.lag",
             "Row changes and document updates waiting to be processed, across all replayers",
-            () -> (double) records)
+            () -> (double) lag.records)
         .seconds(
             "byssus.views.behind",
             "Time since the view was last fully up to date",
-            () -> since(reachedMs) / 1e3)
-        .seconds(
-            "byssus.views.staleness",
-            "The readable documents include every commit of their databases that is older than"
-                + " this",
-            () -> measuredFromMs == 0 ? Double.NaN : stalenessMs() / 1e3);
+            () -> lag.since(lag.reachedMs) / 1e3);
+    return lag;
   }
 
   private long since(long millis) {

@@ -3,8 +3,10 @@ package io.byssus.views.run;
 import io.byssus.client.ByssusClientException;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.GenerationRun;
+import io.byssus.definitions.family.NextWork;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.definitions.family.WorkTopics;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.definitions.v1.PartStatus.Role;
@@ -27,17 +29,14 @@ import io.byssus.tables.TableInput;
 import io.byssus.tables.TopicClock;
 import io.byssus.tables.TopicClock.Stage;
 import io.byssus.tables.ViewNames;
-import io.byssus.tables.origin.Table;
 import io.byssus.tables.types.StoredTypes;
 import io.byssus.tables.types.TableType;
 import io.byssus.tables.types.TypeAgreement;
 import io.byssus.views.index.IndexPlan;
 import io.byssus.views.pipeline.DocumentType;
-import io.byssus.views.pipeline.ViewLayout;
 import io.byssus.views.spec.ViewSource;
 import io.byssus.views.spec.ViewSpec;
 import io.byssus.views.spec.ViewTable;
-import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,6 +54,8 @@ import org.slf4j.LoggerFactory;
  * computed once its tables are mirrored. Owns one thread; the tasks and the sink have their own.
  */
 public final class ViewRun implements GenerationRun {
+  static final String DOCUMENTS_PART = "documents";
+
   private static final Logger log = LoggerFactory.getLogger(ViewRun.class);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
   private static final Clock CLOCK = Clock.systemUTC();
@@ -97,7 +98,7 @@ public final class ViewRun implements GenerationRun {
             context);
     String number = Integer.toUnsignedString(names.generation());
     this.meters = new Meters(context.metrics(), "definition", names.view(), "generation", number);
-    this.lag = new ViewLag(CLOCK, meters);
+    this.lag = ViewLag.awake(CLOCK, meters);
     this.loop =
         ServiceLoop.named(names.application())
             .backoff(Duration.ofMillis(500), Duration.ofSeconds(5))
@@ -162,7 +163,7 @@ public final class ViewRun implements GenerationRun {
   @Override
   public GenerationReport report() {
     PartStatus.Builder documents =
-        StreamsLoop.part("documents", Role.INPUT, problem).setRefused(refused);
+        StreamsLoop.part(DOCUMENTS_PART, Role.INPUT, problem).setRefused(refused);
     lag.report(documents);
     List<String> derived =
         spec.tables().filter(ViewTable::isDerived).map(ViewTable::table).distinct().toList();
@@ -187,6 +188,16 @@ public final class ViewRun implements GenerationRun {
   }
 
   @Override
+  public Optional<WorkTopics> workTopics(Topics any) {
+    return tasks.map(ViewTasks::workTopics);
+  }
+
+  @Override
+  public NextWork nextWork(Topics opened) {
+    return tasks.map(running -> running.nextWork(opened)).orElse(NextWork.NOW);
+  }
+
+  @Override
   public void close() {
     meters.close();
     loop.close();
@@ -199,7 +210,7 @@ public final class ViewRun implements GenerationRun {
 
   private void run() {
     topics = context.kafka().topics(context.clusterName());
-    storeLayout();
+    new FirstLayout(generation, context, types, problems).storeLayout(topics, isServed());
     refused = false;
     ViewInputs inputs = ViewInputs.of(generation, context);
     Optional<TableType> documents =
@@ -241,61 +252,6 @@ public final class ViewRun implements GenerationRun {
       topics.close();
       topics = null;
     }
-  }
-
-  /**
-   * Checks a new generation and stores its layout. The layout is stored before the topics are
-   * created, so a generation with topics and no layout was begun by a release of format 2.
-   */
-  private void storeLayout() {
-    boolean begun = !topics.partitions(names.notifications()).isEmpty();
-    NamespaceTarget.create(context.client(), names.rowNamespace());
-    var layouts = new LayoutStore(context, names);
-    if (begun || isServed() || layouts.read().isPresent()) {
-      return;
-    }
-    int format = context.client().admin().describeCluster().format();
-    String yaml =
-        TableGeneration.fetch(
-                context.client().definitions(), generation.definition(), generation.number())
-            .yaml();
-    ViewLayout layout;
-    Map<ViewTable, Table> tables = Map.of();
-    try {
-      ViewCatalog catalog = ViewCatalog.read(spec, databases);
-      tables = catalog.tables();
-      layout =
-          catalog.layout(
-              yaml, format, generation.typed() ? catalog.types(types::results) : Map.of());
-    } catch (IOException e) {
-      boolean calculates = !spec.where().equals("true") || !spec.document().isEmpty();
-      if (calculates && format >= ViewCatalog.FORMAT_OF_NUMBERS && spec.joins().isEmpty()) {
-        throw new IllegalStateException(
-            "waiting for the database, because the view's expressions depend on its column types: "
-                + e.getMessage(),
-            e);
-      }
-      if (!spec.joins().isEmpty()) {
-        throw new IllegalStateException(
-            "waiting for the database, because the view must read the tables' keys and collations"
-                + " before it can join them: "
-                + e.getMessage(),
-            e);
-      }
-      layout = ViewCatalog.uncheckedLayout(spec, format);
-      layout =
-          generation.typed()
-              ? layout.with(Map.of(spec.root(), TableType.of(Table.ABSENT)))
-              : layout;
-      problems.warn(
-          "the view's columns and keys were not checked because the database did not respond: "
-              + e.getMessage());
-    }
-    layouts.propose(
-        format < TableInput.FORMAT
-            ? layout
-            : new DefaultAtomicity(spec, databases)
-                .choose(layout, tables, DefaultAtomicity.predecessor(names, context)));
   }
 
   /**

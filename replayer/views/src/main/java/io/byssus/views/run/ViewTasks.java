@@ -4,7 +4,9 @@ import io.byssus.client.Key;
 import io.byssus.client.Namespace;
 import io.byssus.client.WriteOptions;
 import io.byssus.clustermap.Threads;
+import io.byssus.definitions.family.NextWork;
 import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.definitions.family.WorkTopics;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.replayer.OffsetBackup;
 import io.byssus.runtime.kafka.Topics;
@@ -72,6 +74,7 @@ final class ViewTasks implements AutoCloseable {
   private final List<DocumentTemplate> templates = new ArrayList<>();
   private final Namespace rows;
   private final OffsetBackup backup;
+  private final ViewInputs inputs;
   private final ViewPlan plan;
   private final BooleanSupplier building;
   private final List<ViewSource> withCommits;
@@ -110,6 +113,7 @@ final class ViewTasks implements AutoCloseable {
     var store = new CachingRowStore(stored);
     sender = closing(new NotificationSender(context.kafka(), names, inputs.partitions()));
 
+    this.inputs = inputs;
     this.plan = inputs.plan();
     this.building = building;
     backup = new OffsetBackup(context.kafka(), context.clusterName(), names.application());
@@ -282,6 +286,16 @@ final class ViewTasks implements AutoCloseable {
       KeyScan.roots(rows, some -> sender.send(new Affected(some, List.of())));
       rows.put(BACKFILLED, new byte[0], WriteOptions.defaults().withVersion(1));
     }
+  }
+
+  WorkTopics workTopics() {
+    return inputs.workTopics().withFamilyState(SleepingViews.state(inputs, withCommits));
+  }
+
+  NextWork nextWork(Topics topics) {
+    return copiers.values().stream()
+        .map(one -> one.nextWork(topics))
+        .reduce(NextWork.NONE, NextWork::and);
   }
 
   List<PartStatus> parts() {

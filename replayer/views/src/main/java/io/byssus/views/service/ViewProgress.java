@@ -4,11 +4,14 @@ import com.google.protobuf.ByteString;
 import io.byssus.clustermap.ControlPlaneClient;
 import io.byssus.definitions.family.DispatcherContext;
 import io.byssus.definitions.family.StoreReads;
+import io.byssus.definitions.family.StoredGenerations;
 import io.byssus.definitions.yaml.Definitions;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.GrpcErrors;
 import io.byssus.proto.definitions.v1.Generation;
+import io.byssus.proto.definitions.v1.PartStatus;
+import io.byssus.proto.internal.v1.ListStoredDefinitionsRequest;
 import io.byssus.proto.kv.v1.Consistency;
 import io.byssus.proto.kv.v1.GetRequest;
 import io.byssus.proto.kv.v1.GetResponse;
@@ -18,6 +21,7 @@ import io.byssus.runtime.Await;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeSourceSpec;
+import io.byssus.tables.ProbeSender;
 import io.byssus.tables.ServedFlow;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableInput;
@@ -185,10 +189,16 @@ public final class ViewProgress {
     Freshness before = Freshness.read(topics, List.of(source)).get(source);
     boolean stale =
         !before.heldBy().isEmpty() && Clock.systemUTC().millis() - before.asOfMs() > STALE_MILLIS;
-    if (await(time, () -> !stale && waits.getAsBoolean())) {
+    Optional<Freshness> probed =
+        isUnmeasured(source, before) ? Optional.of(probe(source, before, waits)) : Optional.empty();
+    boolean passed = await(time, () -> !stale && waits.getAsBoolean());
+    if (passed) {
       freshness.setAsOfMs(time.earliest());
     }
-    Freshness commits = Freshness.read(topics, List.of(source)).get(source);
+    Freshness commits =
+        probed
+            .filter(any -> passed)
+            .orElseGet(() -> Freshness.read(topics, List.of(source)).get(source));
     if (commits.asOfMs() > 0) {
       freshness
           .setCommitsAsOfMs(commits.asOfMs())
@@ -199,6 +209,44 @@ public final class ViewProgress {
         .setHeldBy(commits.heldBy())
         .setAtomicity(spec.isTransactional() && hasCommits(source) ? "transaction" : "row")
         .build();
+  }
+
+  /** Replayers store no freshness while a view sleeps. That of a paused view must age. */
+  private boolean isUnmeasured(ViewSource source, Freshness stored) {
+    return stored.asOfMs() > 0
+        && Clock.systemUTC().millis() - stored.asOfMs() > Freshness.INTERVAL.toMillis() * 3 / 2
+        && hasCommits(source)
+        && isAsleep(source.view());
+  }
+
+  private boolean isAsleep(ViewNames view) {
+    var request =
+        ListStoredDefinitionsRequest.newBuilder()
+            .setKind(ViewSpec.NAME)
+            .setName(view.view())
+            .setWithStatus(true);
+    return StoredGenerations.page(controlPlane, request.build()).getDefinitionsList().stream()
+        .flatMap(definition -> definition.getGenerationsList().stream())
+        .filter(generation -> generation.getNumber() == view.generation())
+        .flatMap(generation -> generation.getStatusList().stream())
+        .flatMap(status -> status.getPartsList().stream())
+        .anyMatch(part -> part.getState() == PartStatus.State.ASLEEP);
+  }
+
+  /** The freshness that the view has once it has processed its topics. */
+  private Freshness probe(ViewSource source, Freshness stored, BooleanSupplier waits) {
+    long startedMs = Clock.systemUTC().millis();
+    try (var producer = kafka.producer("byssus-freshness", Freshness.INTERVAL, Map.of());
+        var probes = new ProbeSender(List.of(source.topics()), kafka, topics, producer)) {
+      probes.start(source.topics(), new UsedColumns(spec, layout).of(source), true);
+      while (waits.getAsBoolean()
+          && Clock.systemUTC().millis() - startedMs < Freshness.INTERVAL.toMillis()) {
+        if (!probes.poll(POLL_INTERVAL).isEmpty()) {
+          return new Freshness(startedMs, "");
+        }
+      }
+      return new Freshness(stored.asOfMs(), probes.heldBy(source.topics()).orElseThrow());
+    }
   }
 
   private boolean hasCommits(ViewSource source) {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.collect.Maps;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.CaptureJson;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +22,9 @@ import org.apache.kafka.common.TopicPartition;
  * @param heldBy why a later time is overdue; otherwise empty
  */
 public record Freshness(long asOfMs, String heldBy) {
+  /** How often it is measured. */
+  public static final Duration INTERVAL = Duration.ofSeconds(2);
+
   /** The state before the first measurement. */
   public static final Freshness UNKNOWN = new Freshness(0, "");
 

@@ -59,7 +59,8 @@ public final class DefinitionCodec {
                 pause ->
                     new DefinitionDescription.Pause(
                         Instant.ofEpochMilli(pause.getSinceMs()),
-                        Optional.of(pause.getAuthor()).filter(author -> !author.isEmpty()))));
+                        Optional.of(pause.getAuthor()).filter(author -> !author.isEmpty()),
+                        Optional.of(pause.getReason()).filter(reason -> !reason.isEmpty()))));
   }
 
   private static List<DefinitionDescription.Endpoint> endpoints(List<Endpoint> endpoints) {

@@ -1,0 +1,119 @@
+package io.byssus.replayer.sleep;
+
+import com.google.common.collect.Maps;
+import io.byssus.definitions.family.GenerationRun;
+import io.byssus.definitions.family.NextWork;
+import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.definitions.family.WorkTopics;
+import io.byssus.proto.definitions.v1.PartStatus;
+import io.byssus.proto.internal.v1.GenerationReport;
+import io.byssus.proto.internal.v1.SleepRecord;
+import io.byssus.proto.internal.v1.WatchedTopic;
+import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.RecordsAhead;
+import io.byssus.runtime.kafka.TopicReader;
+import io.byssus.runtime.kafka.Topics;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.TopicPartition;
+
+/** Answers the questions of an {@link IdleCheck} from a run and from Kafka. */
+final class RunOffsets implements IdleCheck.Run {
+  private final RunnableGeneration generation;
+  private final GenerationRun run;
+  private final Supplier<Topics> topics;
+  private final KafkaClients kafka;
+
+  /** By group, the ends that were last read. */
+  private final Map<String, Map<TopicPartition, Long>> endsByGroup = new HashMap<>();
+
+  private final Map<String, RecordsAhead> ahead = new HashMap<>();
+
+  RunOffsets(
+      RunnableGeneration generation,
+      GenerationRun run,
+      Supplier<Topics> topics,
+      KafkaClients kafka) {
+    this.generation = generation;
+    this.run = run;
+    this.topics = topics;
+    this.kafka = kafka;
+  }
+
+  /** Whether a run is built, and has no error that a sleep would keep from ending. */
+  static boolean isHealthy(GenerationReport report) {
+    return report.getReady()
+        && report.getPartsList().stream().allMatch(PartStatus::getRunning)
+        && report.getPartsList().stream().allMatch(part -> part.getError().isEmpty());
+  }
+
+  @Override
+  public Optional<SleepRecord> readEnds() {
+    return run.workTopics(topics.get()).map(this::readEnds);
+  }
+
+  private SleepRecord readEnds(WorkTopics work) {
+    Map<String, TopicDescription> found =
+        Maps.uniqueIndex(
+            topics.get().describe(List.copyOf(work.groups().keySet())), TopicDescription::name);
+    Map<TopicPartition, Long> ends =
+        topics
+            .get()
+            .ends(found.values().stream().flatMap(one -> Topics.partitions(one).stream()).toList());
+    SleepRecord.Builder record =
+        SleepRecord.newBuilder()
+            .setGeneration(generation.number())
+            .setTopicPrefix(work.prefix())
+            .setPrefixDigest(Sleepers.digest(work.topicsWithPrefix()))
+            .setFamilyState(work.familyState());
+    endsByGroup.clear();
+    work.groups()
+        .forEach(
+            (name, groups) -> {
+              boolean deferrable = work.isDeferrable(name);
+              WatchedTopic.Builder topic =
+                  record
+                      .addTopicsBuilder()
+                      .setName(name)
+                      .setDeferrable(deferrable)
+                      .setInput(!deferrable && !generation.isNamedIn(name));
+              if (!found.containsKey(name)) {
+                return;
+              }
+              topic.setId(found.get(name).topicId().toString());
+              for (TopicPartition partition : Topics.partitions(found.get(name))) {
+                long end = ends.get(partition);
+                topic.addEnds(end);
+                groups.forEach(
+                    group ->
+                        endsByGroup
+                            .computeIfAbsent(group, any -> new HashMap<>())
+                            .put(partition, end));
+              }
+            });
+    return record.build();
+  }
+
+  @Override
+  public boolean hasPassedEnds() {
+    return isHealthy(run.report())
+        && endsByGroup.entrySet().stream().allMatch(of -> hasPassed(of.getKey(), of.getValue()));
+  }
+
+  private boolean hasPassed(String group, Map<TopicPartition, Long> ends) {
+    RecordsAhead records = ahead.computeIfAbsent(group, any -> new RecordsAhead(kafka));
+    return TopicReader.behind(topics.get(), group, ends).entrySet().stream()
+            .filter(next -> !records.none(next.getKey(), next.getValue(), ends.get(next.getKey())))
+            .count()
+        == 0;
+  }
+
+  @Override
+  public NextWork nextWork() {
+    return run.nextWork(topics.get());
+  }
+}

@@ -1,0 +1,68 @@
+package io.byssus.replayer.sleep;
+
+import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.runtime.kafka.Topics;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.concurrent.Executor;
+
+/**
+ * What the generations of a replayer share in order to sleep. It has no thread and no connection
+ * until the first generation that can sleep is placed here. Thread-safe.
+ */
+public final class SleepHost implements AutoCloseable {
+  final SleepTimes times;
+  final Sleepers sleepers;
+  final StartQueue starts = new StartQueue(System.nanoTime());
+  final Clock clock = Clock.systemUTC();
+  final Runnable changed;
+  private SleepWatcher watcher;
+  private Topics topics;
+
+  /**
+   * Creates the host.
+   *
+   * @param sleepAfter how long a generation must have had no input
+   * @param changed called when a generation may have to sleep or to wake; must not block
+   */
+  public SleepHost(Duration sleepAfter, Runnable changed) {
+    this.times = new SleepTimes(sleepAfter);
+    this.changed = changed;
+    this.sleepers = new Sleepers(times, changed);
+  }
+
+  /** Creates the sleep state of a generation, whose checks run on {@code threads}. */
+  public GenerationSleep newGeneration(int number, Executor threads) {
+    return new GenerationSleep(this, number, threads);
+  }
+
+  synchronized SleepWatcher watcher(ReplayerContext context) {
+    if (watcher == null) {
+      String clusterId = context.ownership().get().lineage().clusterId();
+      topics = context.kafka().topics(context.clusterName(), SleepWatcher.KAFKA_TIMEOUT);
+      watcher =
+          new SleepWatcher(
+                  context.kafka(), context.clusterName(), clusterId, sleepers, clock, changed)
+              .start();
+    }
+    return watcher;
+  }
+
+  /** Valid once {@link #watcher} was called. */
+  synchronized Topics topics() {
+    return topics;
+  }
+
+  /** Why sleeping generations may not wake now; empty if they do. */
+  synchronized String problem() {
+    return watcher == null ? "" : watcher.problem();
+  }
+
+  @Override
+  public synchronized void close() {
+    if (watcher != null) {
+      watcher.close();
+      topics.close();
+    }
+  }
+}

@@ -1,0 +1,47 @@
+package io.byssus.replayer.guard;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class CrashJournalTest {
+  private static final long START_MS = 1_800_000_000_000L;
+  @TempDir private Path folder;
+
+  private CrashJournal restart(long afterMs) {
+    return new CrashJournal(folder.resolve("crashes"), START_MS + afterMs);
+  }
+
+  @Test
+  void onlyWhatWasRunningAtTwoEndsIsSuspected() {
+    CrashJournal journal = restart(0);
+    assertFalse(Files.exists(folder.resolve("crashes")));
+    for (int end = 1; end <= CrashJournal.MAX_STRIKES; end++) {
+      assertEquals(Optional.empty(), journal.suspicion(1));
+      journal.entry(1).addCalls(1);
+      journal.entry(2).setFillsHeap(true);
+      journal.entry(3).addCalls(1);
+      journal.entry(3).addCalls(-1);
+      journal = restart(end);
+    }
+    assertTrue(journal.suspicion(1).orElseThrow().contains("class was running"));
+    assertTrue(journal.suspicion(2).orElseThrow().contains("heap was nearly full"));
+    assertEquals(Optional.empty(), journal.suspicion(3));
+
+    journal.clearStrikes(1);
+    assertEquals(Optional.empty(), restart(10).suspicion(1));
+  }
+
+  @Test
+  void strikesExpire() {
+    restart(0).entry(1).addCalls(1);
+    restart(1).entry(1).addCalls(1);
+    assertEquals(Optional.empty(), restart(2 * CrashJournal.STRIKE_EXPIRY.toMillis()).suspicion(1));
+  }
+}
