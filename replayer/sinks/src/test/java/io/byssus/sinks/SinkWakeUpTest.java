@@ -3,6 +3,7 @@ package io.byssus.sinks;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.kafka.EmbeddedKafka;
 import io.byssus.replayer.OffsetBackup;
@@ -45,15 +46,7 @@ final class SinkWakeUpTest {
     var announced = new CompletableFuture<Map<String, String>>();
     try (EmbeddedKafka broker = EmbeddedKafka.start(folder)) {
       var kafka = new KafkaClients(broker.bootstrapServers());
-      try (var loop =
-          new SinkLoop(
-              kafka,
-              GROUP,
-              new OffsetBackup(kafka, "test", GROUP),
-              SinkTopics.of(TOPICS, Set.of(ORDERS)),
-              new BatchCarrier(mirror, new NoDeadLetters()),
-              Clock.systemUTC(),
-              Duration.ofHours(1))) {
+      try (var loop = loop(kafka, mirror)) {
         loop.feed().onReady(() -> announced.complete(Map.copyOf(mirror.rows(ORDERS))));
         loop.start();
         try (var orders = new SourceTopic(broker.bootstrapServers(), TOPICS, ORDERS)) {
@@ -68,5 +61,41 @@ final class SinkWakeUpTest {
         }
       }
     }
+  }
+
+  @Test
+  void anIdlePollEndsForAssignedPartitionsAndForAClose(@TempDir Path folder) throws Exception {
+    var mirror = new InMemoryMirror();
+    try (EmbeddedKafka broker = EmbeddedKafka.start(folder);
+        var orders = new SourceTopic(broker.bootstrapServers(), TOPICS, ORDERS)) {
+      var kafka = new KafkaClients(broker.bootstrapServers());
+      orders.endSnapshot(new long[SourceTopic.PARTITIONS]);
+      try (var first = loop(kafka, mirror)) {
+        first.start();
+        await().atMost(Duration.ofMinutes(1)).until(first.feed()::ready);
+      }
+      // The group is ready, so this loop receives its partitions in a poll of several hours.
+      try (var second = loop(kafka, mirror)) {
+        second.start();
+        orders.put(1, 2, 3, 4, 5, 6, 7, 8);
+        await().atMost(Duration.ofMinutes(1)).until(() -> mirror.rows(ORDERS).size() == 8);
+        assertTrue(second.feed().ready());
+      }
+      assertTrue(
+          Thread.getAllStackTraces().keySet().stream()
+              .noneMatch(thread -> thread.getName().equals("sink-" + GROUP)));
+    }
+  }
+
+  /** A loop whose periodic check comes later than the test's end. */
+  private static SinkLoop loop(KafkaClients kafka, InMemoryMirror mirror) {
+    return new SinkLoop(
+        kafka,
+        GROUP,
+        new OffsetBackup(kafka, "test", GROUP),
+        SinkTopics.of(TOPICS, Set.of(ORDERS)),
+        new BatchCarrier(mirror, new NoDeadLetters()),
+        Clock.systemUTC(),
+        Duration.ofHours(1));
   }
 }

@@ -55,7 +55,8 @@ public final class StreamsSettings {
     ours.put(StreamsConfig.COMMIT_INTERVAL_MS_CONFIG, COMMIT_INTERVAL.toMillis());
     ours.put(StreamsConfig.producerPrefix(ProducerConfig.LINGER_MS_CONFIG), 5);
     // What a definition costs to which nothing happens: it wakes ten times a second, and asks Kafka
-    // twice. PollTimeout shortens the polls that follow input.
+    // twice. PollTimeout shortens the polls that follow input. Longer waits would delay timers,
+    // new partitions and closing; see decision 0102.
     ours.put(StreamsConfig.POLL_MS_CONFIG, 100);
     ours.put(StreamsConfig.mainConsumerPrefix(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG), 500);
     // How soon others take over: the session of a dead process, and its open transaction.
