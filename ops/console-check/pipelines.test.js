@@ -120,6 +120,11 @@ test('a webhook has a rate and a lag whatever its name is, and a paused source m
   assert.deepEqual(states(paused, reader('View', 2, 'shop.a')), ['Paused', 'Stale']);
 });
 
+test('a pause by Byssus is an error that says why', () => {
+  const [{ tone, problems }] = assess([{ ...source(), pause: { sinceMs: '1', author: '', reason: 'it leaks' } }]);
+  assert.deepEqual([tone, problems[0].text], ['bad', 'Byssus has paused the definition, because it leaks.']);
+});
+
 test('a task that has not started is an error only if readers depend on it', () => {
   const status = replayers([part('events', { state: 'STARTING', error: 'it has not started yet' })]);
   const signal = (number, state) => definition('Signal', state, [generation(number, status, { state })]);

@@ -4,8 +4,14 @@
 
 # The node's unique name.
 node-id: replayer-1
+# A definition can select replayers by their labels. See docs/operations/replayers.md.
 labels:
   zone: a
+# Only definitions that select the label with this key run here.
+#reserved-for: team
+
+# How long a definition has had no input before it sleeps. Default: 5m
+#sleep-after: 5m
 
 # The gRPC listen address, used by other replayers. Default: 127.0.0.1:7404
 listen: 0.0.0.0:7404

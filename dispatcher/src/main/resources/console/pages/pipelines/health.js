@@ -166,6 +166,9 @@ function problemsOf(definition, generation) {
       "Run 'byssus admin rebuild-definitions' (in a restore drill, with --drill) to build a new generation.";
     return [problem('bad', 'Frozen', text)];
   }
+  if (definition.pause?.reason) {
+    return [problem('bad', 'Paused', `Byssus has paused the definition, because ${definition.pause.reason}.`)];
+  }
   if (definition.pause) {
     const by = definition.pause.author && ` by ${definition.pause.author}`;
     return [problem('warn', 'Paused', `The definition was paused${by}. It continues from its positions when resumed.`)];
@@ -176,7 +179,9 @@ function problemsOf(definition, generation) {
   const building = generation.state === 'BUILDING';
   const starting = generation.status.length > 0 || Date.now() - Number(generation.appliedMs) < START_TIMEOUT_MS;
   if (!parts.some(({ nodeId }) => nodeId) && !(building && starting)) {
-    const text = "No replayer reports that it runs this definition. 'byssus admin nodes' lists the running replayers.";
+    const text =
+      parts.find(({ reason }) => reason === 'NO_ELIGIBLE_REPLAYER')?.error ??
+      "No replayer reports that it runs this definition. 'byssus admin nodes' lists the running replayers.";
     return [problem('bad', 'Not running', text)];
   }
   // Several replayers may report the same error.

@@ -73,6 +73,22 @@ final class DefinitionAccessTest {
   }
 
   @Test
+  void selectingReplayersNeedsAPermissionForEachLabel() {
+    String placed =
+        "{apiVersion: byssus/v1, kind: Signal, metadata: {name: placed}, spec: {topic: events},"
+            + " placement: {labels: {team: %s}}}";
+    user.needs(
+        client -> client.definitions().validate(placed.formatted("search")),
+        "manage Signal/placed",
+        "manage namespace/placed",
+        "read topic/events",
+        "write replayer/team=search");
+    assertTrue(
+        user.denial(client -> client.definitions().validate(placed.formatted("ads")))
+            .contains("'write replayer/team=ads'"));
+  }
+
+  @Test
   void listsErrorsAndWarningsOmitHiddenNames() {
     cluster
         .admin()

@@ -13,6 +13,7 @@ import io.byssus.definitions.family.StoredGenerations;
 import io.byssus.definitions.yaml.AlertSettings;
 import io.byssus.definitions.yaml.Definitions;
 import io.byssus.definitions.yaml.PlacementSettings;
+import io.byssus.model.Formats;
 import io.byssus.proto.definitions.v1.ConnectionChange;
 import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.proto.definitions.v1.GenerationInput;
@@ -93,7 +94,7 @@ final class DefinitionReader {
     return stored.build();
   }
 
-  /** The same in every process, unlike the order of a message's maps. */
+  /** The same in every process of a release. Another release may sleep by other rules. */
   private static long digest(StoredDefinition definition) {
     byte[] bytes = new byte[definition.getSerializedSize()];
     CodedOutputStream out = CodedOutputStream.newInstance(bytes);
@@ -103,7 +104,7 @@ final class DefinitionReader {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return Hashing.farmHashFingerprint64().hashBytes(bytes).asLong();
+    return Hashing.farmHashFingerprint64().hashBytes(bytes).asLong() + Formats.HIGHEST;
   }
 
   private static ReadGeneration.Settings settings(StoredDefinition stored, DefinitionKind<?> kind) {

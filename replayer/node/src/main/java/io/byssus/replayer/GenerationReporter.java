@@ -72,8 +72,7 @@ final class GenerationReporter {
 
   private void addRun(GenerationReport.Builder report, Snapshot now) {
     Optional<GenerationReport> own = now.running().map(GenerationRun::report);
-    (now.runs() ? sleep.sleepingReport().or(() -> sleep.awakeReport(own)) : own)
-        .ifPresent(report::mergeFrom);
+    (now.runs() ? sleep.report(own) : own).ifPresent(report::mergeFrom);
     if (connectionRevision != 0 && (now.running().isPresent() || report.getAsleep())) {
       // A generation sleeps only after it has worked with its current settings.
       report

@@ -165,7 +165,7 @@ final class HostedGeneration {
     boolean sleeps = runs && read.canSleep() && surroundings.maySleep().get();
     queued = false;
     if (read.generation().paused() && sleep.isAsleep()) {
-      reporter.pausing(sleep.sleepingReport());
+      reporter.pausing(sleep.report(Optional.empty()));
     }
     if (!sleeps) {
       sleep.stop();
@@ -257,6 +257,9 @@ final class HostedGeneration {
       sleep.fallAsleep(subject, run());
     } finally {
       synchronized (this) {
+        if (!sleep.isAsleep()) {
+          sleep.stop();
+        }
         run = Optional.empty();
       }
     }
@@ -267,7 +270,7 @@ final class HostedGeneration {
     try (GenerationRun ending = run()) {
       reporter.pausing(
           read().generation().paused()
-              ? sleep.awakeReport(Optional.of(ending.report()))
+              ? sleep.report(Optional.of(ending.report()))
               : Optional.empty());
     } finally {
       synchronized (this) {

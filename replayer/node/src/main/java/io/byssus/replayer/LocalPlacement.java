@@ -61,7 +61,11 @@ final class LocalPlacement {
       // If no replayer is eligible, the leader has all of them remove it.
       return generation.removing() && isPlacedByLeader(generation) ? chosen : Hosting.NONE;
     }
-    return isPlacedByLeader(generation) && !generation.removing() ? chosen : Hosting.PRIMARY;
+    boolean everywhere =
+        !isPlacedByLeader(generation)
+            || generation.removing()
+            || generation.family().orElseThrow().needsEveryReplayer(generation.generation());
+    return everywhere ? Hosting.PRIMARY : chosen;
   }
 
   synchronized void addTo(HeartbeatRequest.Builder heartbeat) {

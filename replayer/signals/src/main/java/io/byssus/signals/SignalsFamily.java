@@ -5,6 +5,7 @@ import io.byssus.definitions.family.DispatcherContext;
 import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.signals.v1.SignalServiceGrpc;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.forget.ForgetRequestWriter;
@@ -14,6 +15,7 @@ import io.byssus.signals.run.SignalStages;
 import io.byssus.signals.service.EventTopics;
 import io.byssus.signals.service.SignalService;
 import io.byssus.signals.spec.AggregateSpec;
+import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.SegmentSpec;
 import io.byssus.signals.spec.SessionSpec;
 import io.byssus.signals.spec.SignalSpec;
@@ -69,6 +71,14 @@ public final class SignalsFamily implements TableFamily {
   @Override
   public GenerationRun start(RunnableGeneration generation, ReplayerContext context) {
     return SignalRun.start(generation, context, forgotten);
+  }
+
+  /** History files need to be on only one replayer. */
+  @Override
+  public boolean needsEveryReplayer(RunnableGeneration generation) {
+    return generation.state() == GenerationState.BUILDING
+        && ((EventSpec) generation.spec())
+            .sources().stream().anyMatch(source -> !source.history().isEmpty());
   }
 
   @Override

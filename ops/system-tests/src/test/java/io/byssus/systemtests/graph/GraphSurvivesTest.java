@@ -62,7 +62,7 @@ final class GraphSurvivesTest {
     RandomRuns.of("GraphSurvivesTest", 1, 1)
         .run(
             seed -> {
-              long changes = run(config -> config.withNodes(1, 2, 1), size, seed);
+              long changes = run(config -> config.withNodes(1, 2, 1).withReplayers(3), size, seed);
               FaultSuite.ran(seed.value(), faults(), changes, 0);
             });
   }
@@ -95,7 +95,10 @@ final class GraphSurvivesTest {
     TestCluster.with(
         "graph",
         4,
-        config -> shape.apply(config).withReplayers(2),
+        config ->
+            shape
+                .apply(config.withReplayers(2))
+                .withSetting(NodeRole.REPLAYER, "sleep-after", "1s"),
         cluster -> {
           System.out.println("graph, seed " + seed.value());
           GraphRun.Report report = new GraphRun(cluster, size, seed).run();

@@ -82,7 +82,7 @@ final class SignalsSurviveTest {
     RandomRuns.of("SignalsSurviveTest", 1, 1)
         .run(
             seed -> {
-              run(config -> config.withNodes(3, 2, 2).withReplayers(2), events, 400, kills, seed);
+              run(config -> config.withNodes(3, 2, 2).withReplayers(3), events, 400, kills, seed);
               Map<String, Integer> faults = new TreeMap<>();
               kills.forEach(
                   (victim, times) -> faults.put("kill of " + victim, times * SignalsRun.PHASES));
@@ -100,7 +100,7 @@ final class SignalsSurviveTest {
     TestCluster.with(
         "signals",
         8,
-        shape,
+        config -> shape.apply(config).withSetting(NodeRole.REPLAYER, "sleep-after", "1s"),
         cluster -> {
           int results = new SignalsRun(cluster, events, perSecond, kills, seed, LIMIT).run();
           System.out.printf(

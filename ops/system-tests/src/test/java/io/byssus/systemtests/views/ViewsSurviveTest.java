@@ -79,7 +79,7 @@ final class ViewsSurviveTest {
             seed -> {
               ViewsRun.Report report =
                   run(
-                      config -> withProductionJvms(config.withNodes(1, 2, 1).withReplayers(2)),
+                      config -> withProductionJvms(config.withNodes(1, 2, 1).withReplayers(3)),
                       new ViewsRun.Size(20_000, 800, 100_000, kills),
                       seed);
               assertTrue(report.changes() >= 100_000);
@@ -111,7 +111,7 @@ final class ViewsSurviveTest {
     TestCluster.with(
         "views",
         8,
-        shape,
+        config -> shape.apply(config).withSetting(NodeRole.REPLAYER, "sleep-after", "1s"),
         cluster -> {
           report[0] = new ViewsRun(cluster, size, seed).run();
           System.out.println("views, seed " + seed.value() + ": " + report[0]);

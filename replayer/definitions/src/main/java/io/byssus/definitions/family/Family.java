@@ -68,6 +68,11 @@ public interface Family {
    */
   GenerationRun start(RunnableGeneration generation, ReplayerContext context);
 
+  /** Whether a generation must run on all eligible replayers, because only some can do its work. */
+  default boolean needsEveryReplayer(RunnableGeneration generation) {
+    return false;
+  }
+
   /**
    * Whether a generation's run may be closed while it has no work. Such a run implements {@link
    * GenerationRun#workTopics} and {@link GenerationRun#nextWork}.

@@ -1,5 +1,7 @@
 package io.byssus.definitions.family;
 
+import java.lang.reflect.Proxy;
+
 /** Creates the instances of the users' classes that a generation names. Thread-safe. */
 public interface Plugins {
   /**
@@ -10,6 +12,13 @@ public interface Plugins {
    *     step
    */
   <T> T create(Class<T> type, String name);
+
+  /** The name of an instance's class, also if {@link #create} has returned a proxy for it. */
+  static String className(Object instance) {
+    return Proxy.isProxyClass(instance.getClass())
+        ? instance.toString()
+        : instance.getClass().getName();
+  }
 
   /**
    * The replayer has unloaded the class, and is about to stop the generation. This is no failure of

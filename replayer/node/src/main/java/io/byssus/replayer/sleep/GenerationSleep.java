@@ -91,7 +91,7 @@ public final class GenerationSleep {
       host.sleepers
           .stored(number)
           .filter(record -> record.getDefinitionDigest() == subject.digest())
-          .ifPresent(record -> sleep(subject, record, true, false));
+          .ifPresent(record -> adopt(subject, record));
     }
     if (asleep.isEmpty()) {
       admitted = admitted || host.starts.tryAcquire(number, false, System.nanoTime());
@@ -119,8 +119,7 @@ public final class GenerationSleep {
   public synchronized boolean maySleep(Subject subject, GenerationRun run) {
     if (awake.filter(current -> current.digest == subject.digest()).isEmpty()) {
       ReplayerContext context = subject.context().get();
-      host.watcher(context);
-      var offsets = new RunOffsets(subject.generation(), run, host::topics, context.kafka());
+      var offsets = new RunOffsets(subject.generation(), run, context);
       var check = new IdleCheck(offsets, previous, host.times, host.clock);
       awake = Optional.of(new Awake(check, subject.digest()));
       previous = Optional.empty();
@@ -159,7 +158,9 @@ public final class GenerationSleep {
     result.ifPresent(any -> host.changed.run());
   }
 
-  /** Closes a run after {@link #maySleep}, and begins to sleep. */
+  /**
+   * Closes a run after {@link #maySleep}, and begins to sleep. If it does not, call {@link #stop}.
+   */
   public void fallAsleep(Subject subject, GenerationRun run) {
     ReplayerContext context = subject.context().get();
     IdleCheck.Result result;
@@ -175,14 +176,15 @@ public final class GenerationSleep {
             .build();
     reports.closing(run, last);
     run.close();
+    if (!RunOffsets.isHealthy(last)) {
+      return;
+    }
     synchronized (this) {
-      stop();
-      if (RunOffsets.isHealthy(last)) {
-        sleep(subject, record, result.complete(), true);
-      }
+      release();
+      sleep(subject, record, result.complete());
     }
     try {
-      if (result.complete() && RunOffsets.isHealthy(last)) {
+      if (result.complete()) {
         host.watcher(context).store(record);
       }
     } catch (KafkaException e) {
@@ -191,27 +193,41 @@ public final class GenerationSleep {
     }
   }
 
-  private void sleep(Subject subject, SleepRecord record, boolean complete, boolean own) {
-    log.debug("A definition sleeps: generation={} complete={}", number, complete);
-    ReplayerContext context = subject.context().get();
-    Sleeper sleeper = host.sleepers.add(record, complete);
-    Runnable wake = () -> host.sleepers.wake(sleeper, Cause.DOUBT);
-    Optional<GenerationRun> monitor =
-        subject
-            .family()
-            .monitorSleep(new SleepingGeneration(subject.generation(), record, wake), context);
-    var meters = new SleepingMeters(context.metrics(), record.getMetersList());
-    asleep = Optional.of(new Asleep(sleeper, monitor, meters));
-    if (!own) {
+  private void adopt(Subject subject, SleepRecord record) {
+    try {
+      sleep(subject, record, true);
       reports.adopt(record.getReport());
+    } catch (RuntimeException e) {
+      log.warn("Starting a definition whose sleep record is unusable: generation={}", number, e);
+      host.sleepers.forget(number);
+    }
+  }
+
+  private void sleep(Subject subject, SleepRecord record, boolean complete) {
+    ReplayerContext context = subject.context().get();
+    host.watcher(context);
+    Sleeper sleeper = host.sleepers.add(record, complete);
+    Optional<GenerationRun> monitor = Optional.empty();
+    try {
+      Runnable wake = () -> host.sleepers.wake(sleeper, Cause.DOUBT);
+      monitor =
+          subject
+              .family()
+              .monitorSleep(new SleepingGeneration(subject.generation(), record, wake), context);
+      var meters = new SleepingMeters(context.metrics(), record.getMetersList());
+      asleep = Optional.of(new Asleep(sleeper, monitor, meters));
+    } catch (RuntimeException e) {
+      host.sleepers.remove(sleeper);
+      monitor.ifPresent(GenerationRun::close);
+      throw e;
     }
   }
 
   private void endSleep() {
+    reports.woke(asleep.flatMap(Asleep::monitor).map(GenerationRun::report), System.nanoTime());
     asleep.ifPresent(
         ended -> {
           host.sleepers.remove(ended.sleeper());
-          reports.woke(ended.monitor().map(GenerationRun::report), System.nanoTime());
           ended.meters().close();
           ended.monitor().ifPresent(GenerationRun::close);
         });
@@ -221,6 +237,10 @@ public final class GenerationSleep {
   /** Ends a sleep, and gives up a turn. For a generation that has no run, or may not sleep. */
   public synchronized void stop() {
     endSleep();
+    release();
+  }
+
+  private void release() {
     awake = Optional.empty();
     previous = Optional.empty();
     admitted = false;
@@ -232,15 +252,11 @@ public final class GenerationSleep {
     host.sleepers.forget(number);
   }
 
-  /** The generation's report while it sleeps; empty while it does not. */
-  public synchronized Optional<GenerationReport> sleepingReport() {
-    return asleep.map(
-        now -> reports.asleep(now.monitor().map(GenerationRun::report), host.problem()));
-  }
-
   /** The generation's report, given that of its run if it has one. */
-  public Optional<GenerationReport> awakeReport(Optional<GenerationReport> ofRun) {
-    return reports.awake(ofRun, System.nanoTime());
+  public synchronized Optional<GenerationReport> report(Optional<GenerationReport> ofRun) {
+    return asleep
+        .map(now -> reports.asleep(now.monitor().map(GenerationRun::report), host.problem()))
+        .or(() -> reports.awake(ofRun, System.nanoTime()));
   }
 
   /** The dead letters of the current run, and of those that were closed for a sleep. */

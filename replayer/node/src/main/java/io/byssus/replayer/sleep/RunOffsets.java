@@ -3,13 +3,13 @@ package io.byssus.replayer.sleep;
 import com.google.common.collect.Maps;
 import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.NextWork;
+import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.definitions.family.WorkTopics;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.proto.internal.v1.SleepRecord;
 import io.byssus.proto.internal.v1.WatchedTopic;
-import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.RecordsAhead;
 import io.byssus.runtime.kafka.TopicReader;
 import io.byssus.runtime.kafka.Topics;
@@ -17,7 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartition;
 
@@ -25,23 +25,24 @@ import org.apache.kafka.common.TopicPartition;
 final class RunOffsets implements IdleCheck.Run {
   private final RunnableGeneration generation;
   private final GenerationRun run;
-  private final Supplier<Topics> topics;
-  private final KafkaClients kafka;
+  private final ReplayerContext context;
 
   /** By group, the ends that were last read. */
   private final Map<String, Map<TopicPartition, Long>> endsByGroup = new HashMap<>();
 
   private final Map<String, RecordsAhead> ahead = new HashMap<>();
 
-  RunOffsets(
-      RunnableGeneration generation,
-      GenerationRun run,
-      Supplier<Topics> topics,
-      KafkaClients kafka) {
+  RunOffsets(RunnableGeneration generation, GenerationRun run, ReplayerContext context) {
     this.generation = generation;
     this.run = run;
-    this.topics = topics;
-    this.kafka = kafka;
+    this.context = context;
+  }
+
+  private <T> T withTopics(Function<Topics, T> question) {
+    try (Topics topics =
+        context.kafka().topics(context.clusterName(), SleepWatcher.KAFKA_TIMEOUT)) {
+      return question.apply(topics);
+    }
   }
 
   /** Whether a run is built, and has no error that a sleep would keep from ending. */
@@ -53,17 +54,16 @@ final class RunOffsets implements IdleCheck.Run {
 
   @Override
   public Optional<SleepRecord> readEnds() {
-    return run.workTopics(topics.get()).map(this::readEnds);
+    return withTopics(topics -> run.workTopics(topics).map(work -> readEnds(work, topics)));
   }
 
-  private SleepRecord readEnds(WorkTopics work) {
+  private SleepRecord readEnds(WorkTopics work, Topics topics) {
     Map<String, TopicDescription> found =
         Maps.uniqueIndex(
-            topics.get().describe(List.copyOf(work.groups().keySet())), TopicDescription::name);
+            topics.describe(List.copyOf(work.groups().keySet())), TopicDescription::name);
     Map<TopicPartition, Long> ends =
-        topics
-            .get()
-            .ends(found.values().stream().flatMap(one -> Topics.partitions(one).stream()).toList());
+        topics.ends(
+            found.values().stream().flatMap(one -> Topics.partitions(one).stream()).toList());
     SleepRecord.Builder record =
         SleepRecord.newBuilder()
             .setGeneration(generation.number())
@@ -105,8 +105,8 @@ final class RunOffsets implements IdleCheck.Run {
   }
 
   private boolean hasPassed(String group, Map<TopicPartition, Long> ends) {
-    RecordsAhead records = ahead.computeIfAbsent(group, any -> new RecordsAhead(kafka));
-    return TopicReader.behind(topics.get(), group, ends).entrySet().stream()
+    RecordsAhead records = ahead.computeIfAbsent(group, any -> new RecordsAhead(context.kafka()));
+    return withTopics(topics -> TopicReader.behind(topics, group, ends)).entrySet().stream()
             .filter(next -> !records.none(next.getKey(), next.getValue(), ends.get(next.getKey())))
             .count()
         == 0;
@@ -114,6 +114,6 @@ final class RunOffsets implements IdleCheck.Run {
 
   @Override
   public NextWork nextWork() {
-    return run.nextWork(topics.get());
+    return withTopics(run::nextWork);
   }
 }

@@ -1,7 +1,6 @@
 package io.byssus.replayer.sleep;
 
 import io.byssus.definitions.family.ReplayerContext;
-import io.byssus.runtime.kafka.Topics;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.concurrent.Executor;
@@ -17,7 +16,6 @@ public final class SleepHost implements AutoCloseable {
   final Clock clock = Clock.systemUTC();
   final Runnable changed;
   private SleepWatcher watcher;
-  private Topics topics;
 
   /**
    * Creates the host.
@@ -39,18 +37,12 @@ public final class SleepHost implements AutoCloseable {
   synchronized SleepWatcher watcher(ReplayerContext context) {
     if (watcher == null) {
       String clusterId = context.ownership().get().lineage().clusterId();
-      topics = context.kafka().topics(context.clusterName(), SleepWatcher.KAFKA_TIMEOUT);
       watcher =
           new SleepWatcher(
                   context.kafka(), context.clusterName(), clusterId, sleepers, clock, changed)
               .start();
     }
     return watcher;
-  }
-
-  /** Valid once {@link #watcher} was called. */
-  synchronized Topics topics() {
-    return topics;
   }
 
   /** Why sleeping generations may not wake now; empty if they do. */
@@ -62,7 +54,6 @@ public final class SleepHost implements AutoCloseable {
   public synchronized void close() {
     if (watcher != null) {
       watcher.close();
-      topics.close();
     }
   }
 }

@@ -83,11 +83,13 @@ final class SleepReports {
     return report;
   }
 
-  /** Ends a sleep. */
+  /** Ends a sleep, or the closing of a run. */
   synchronized void woke(Optional<GenerationReport> monitor, long nowNanos) {
-    last = Optional.of(merged(monitor).build());
-    waking = true;
-    wokeAt = nowNanos;
+    if (last.isPresent() && !waking) {
+      last = Optional.of(merged(monitor).build());
+      waking = true;
+      wokeAt = nowNanos;
+    }
   }
 
   /** The report between sleeps, given that of the run if there is one. */

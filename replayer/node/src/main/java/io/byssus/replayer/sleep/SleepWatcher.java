@@ -68,7 +68,6 @@ final class SleepWatcher implements AutoCloseable {
   private final Runnable onLoaded;
   private final ServiceLoop loop;
   private volatile boolean loaded;
-  private volatile boolean topicExists;
 
   SleepWatcher(
       KafkaClients kafka,
@@ -111,7 +110,7 @@ final class SleepWatcher implements AutoCloseable {
     SleepRecord own = record.toBuilder().setClusterId(clusterId).build();
     try (Topics topics = kafka.topics(clusterName, KAFKA_TIMEOUT);
         var producer = kafka.producer("byssus-sleep", KAFKA_TIMEOUT, Map.of())) {
-      if (!topicExists) {
+      if (topics.describe(records.topic()).isEmpty()) {
         topics.create(records.topic(), 1, TOPIC_SETTINGS);
       }
       byte[] key = (clusterId + " " + record.getGeneration()).getBytes(StandardCharsets.UTF_8);
@@ -158,8 +157,7 @@ final class SleepWatcher implements AutoCloseable {
     void step() {
       sleepers.takeAssignment(!assigned).ifPresent(this::assign);
       assigned = true;
-      // Without sleepers, only the first listing is needed, which finds the stored records.
-      if (System.nanoTime() - listAt >= 0 && !(loaded && sleepers.all().isEmpty())) {
+      if (System.nanoTime() - listAt >= 0 && !(readsRecords() && sleepers.all().isEmpty())) {
         listTopics();
         listAt = System.nanoTime() + LISTING_INTERVAL_NANOS;
       }
@@ -232,8 +230,7 @@ final class SleepWatcher implements AutoCloseable {
       NavigableMap<String, String> ids = new TreeMap<>();
       Topics.get(topics.admin().listTopics().listings(), "list topics")
           .forEach(topic -> ids.put(topic.name(), topic.topicId().toString()));
-      topicExists = ids.containsKey(records.topic());
-      if (topicExists && !readsRecords()) {
+      if (ids.containsKey(records.topic()) && !readsRecords()) {
         loadEnd = topics.ends(List.of(records)).get(records);
         Set<TopicPartition> all = new HashSet<>(consumer.assignment());
         all.add(records);

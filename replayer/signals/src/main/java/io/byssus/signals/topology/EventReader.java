@@ -2,6 +2,7 @@ package io.byssus.signals.topology;
 
 import com.google.protobuf.NullValue;
 import io.byssus.client.signals.EventFunction;
+import io.byssus.definitions.family.Plugins;
 import io.byssus.events.RegistryDecoder;
 import io.byssus.events.TimeFormat;
 import io.byssus.expressions.CelExpression;
@@ -219,13 +220,13 @@ final class EventReader {
         : place.map(at -> at.partition() + "-" + at.offset()).orElse("");
   }
 
-  private List<Map<String, Object>> apply(EventFunction function, Map<String, Object> event)
+  private static List<Map<String, Object>> apply(EventFunction function, Map<String, Object> event)
       throws BadEventException {
     try {
       return function.apply(event);
     } catch (Exception | LinkageError | StackOverflowError e) {
       // Whatever others' code does, it must not stop the events behind this one.
-      throw new BadEventException(source.function().orElseThrow() + ": " + e);
+      throw new BadEventException(Plugins.className(function) + ": " + e);
     }
   }
 

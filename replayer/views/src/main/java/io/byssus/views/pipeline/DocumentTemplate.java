@@ -12,7 +12,6 @@ import io.byssus.expressions.QuotedNumber;
 import io.byssus.tables.TableRecord.TooLarge;
 import io.byssus.views.spec.RowExpression;
 import io.byssus.views.spec.ViewSpec;
-import java.lang.reflect.Proxy;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -110,8 +109,7 @@ public final class DocumentTemplate {
       throw e;
     } catch (Exception | Error e) {
       // Whatever others' code does, it must not stop the documents behind this one.
-      return marker(
-          (Proxy.isProxyClass(made.getClass()) ? made : made.getClass().getName()) + ": " + e);
+      return marker(Plugins.className(made) + ": " + e);
     }
   }
 
