@@ -10,7 +10,6 @@ import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.TableName;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -53,8 +52,6 @@ public final class SinkFeed {
 
   private static final Logger log = LoggerFactory.getLogger(SinkFeed.class);
   private static final Duration MAX_WORKING_POLL = Duration.ofMillis(100);
-  private static final long MAX_OPEN_BYTES =
-      Math.min(24L << 20, Runtime.getRuntime().maxMemory() / 16);
 
   private final String group;
   private final OffsetBackup backup;
@@ -163,7 +160,7 @@ public final class SinkFeed {
     }
     missed.opened(committed);
     assigned.clear();
-    pauseAndResume();
+    FetchBudget.apply(partitions, consumer);
     return true;
   }
 
@@ -217,34 +214,8 @@ public final class SinkFeed {
       }
       finished |= working && !partition.isWorking();
     }
-    pauseAndResume();
+    FetchBudget.apply(partitions, consumer);
     return finished;
-  }
-
-  private void pauseAndResume() {
-    // Records beyond the limits are fetched only into spare room, and never block those before the
-    // limits.
-    long total = 0;
-    long open = 0;
-    for (SinkPartition partition : partitions.values()) {
-      total += partition.openBytes();
-      open += partition.isHeld() ? 0 : partition.openBytes();
-    }
-    long now = System.nanoTime();
-    boolean all = partitions.values().stream().anyMatch(one -> one.resumesSoon(now));
-    Set<TopicPartition> paused = consumer.paused();
-    List<TopicPartition> toPause = new ArrayList<>();
-    List<TopicPartition> toResume = new ArrayList<>();
-    for (Map.Entry<TopicPartition, SinkPartition> entry : partitions.entrySet()) {
-      SinkPartition partition = entry.getValue();
-      boolean pauses =
-          all || partition.rests() || (partition.isFetched() ? total : open) >= MAX_OPEN_BYTES;
-      if (pauses != paused.contains(entry.getKey())) {
-        (pauses ? toPause : toResume).add(entry.getKey());
-      }
-    }
-    consumer.pause(toPause);
-    consumer.resume(toResume);
   }
 
   /** Whether a batch is in flight. */
