@@ -42,7 +42,7 @@ class TableTopics implements AutoCloseable {
       Map.of("retention.ms", "3600000", "segment.ms", "3600000");
 
   /** The partitions that one request creates. Brokers must host them within a timeout. */
-  private static final int BATCH_PARTITIONS = 250;
+  private static final int BATCH_PARTITIONS = 500;
 
   private static final Duration RETRY_TIMEOUT = Duration.ofMinutes(2);
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
