@@ -1,7 +1,6 @@
 package io.byssus.bench;
 
 import io.byssus.bench.cases.Catalog;
-import io.byssus.bench.cases.OptionCosts;
 import io.byssus.bench.cases.WarmUp;
 import io.byssus.bench.engine.BenchCase;
 import io.byssus.bench.engine.CaseResult;
@@ -92,7 +91,7 @@ public final class Bench {
     return config.cases().isEmpty()
         ? !benchCase.conduct().onlyWhereNamed()
         : config.cases().contains(benchCase.name())
-            || OptionCosts.GROUPS.stream()
+            || Catalog.GROUPS.stream()
                 .filter(config.cases()::contains)
                 .anyMatch(group -> benchCase.name().startsWith(group + "-"));
   }

@@ -1,6 +1,6 @@
 package io.byssus.bench;
 
-import io.byssus.bench.cases.OptionCosts;
+import io.byssus.bench.cases.Catalog;
 import io.byssus.bench.engine.Rounds;
 import io.byssus.bench.stage.Extent;
 import java.nio.file.Path;
@@ -37,8 +37,6 @@ public record BenchConfig(
     ConfigChecks.records(records);
     cases =
         ConfigChecks.names(
-            "case",
-            cases,
-            Stream.concat(Bench.cases().stream(), OptionCosts.GROUPS.stream()).toList());
+            "case", cases, Stream.concat(Bench.cases().stream(), Catalog.GROUPS.stream()).toList());
   }
 }

@@ -12,6 +12,9 @@ import java.util.stream.Stream;
  * at its highest rate after the one at half of it.
  */
 public final class Catalog {
+  /** Each of these names selects all cases that have it as a prefix. */
+  public static final List<String> GROUPS = List.of("tls", "metrics", ManyDefinitions.GROUP);
+
   private Catalog() {}
 
   /** The cases on a stage; nothing is started yet. */
@@ -34,6 +37,7 @@ public final class Catalog {
             Signals.on(stage),
             Graphs.on(stage),
             Views.on(stage),
+            ManyDefinitions.on(stage, roundLength),
             Snapshots.on(stage),
             OptionCosts.on(stage, roundLength),
             ContendedReads.on(stage),

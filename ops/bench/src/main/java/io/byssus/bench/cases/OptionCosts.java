@@ -20,10 +20,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Point reads and writes with an option, such as TLS, against the same work without it. */
-public final class OptionCosts {
-  /** The names that select the cases of an option. Their own names begin with it. */
-  public static final List<String> GROUPS = List.of("tls", "metrics");
-
+final class OptionCosts {
   private static final Conduct CONDUCT = new Conduct(6, 1, 2, true);
 
   /** The JIT compilers of a new cluster need about this long on two cores. */

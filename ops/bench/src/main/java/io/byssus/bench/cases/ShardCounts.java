@@ -11,11 +11,6 @@ import io.byssus.bench.stage.LoadedCluster;
 import io.byssus.bench.stage.Once;
 import io.byssus.bench.stage.Stage;
 import io.byssus.client.Consistency;
-import io.byssus.runtime.Await;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -107,36 +102,8 @@ final class ShardCounts {
     return Running.of(streamed::run, streamed);
   }
 
-  /** Omits the JIT compilers, which stay busy for minutes after a load. Needs Linux. */
-  private static long cpuNanos(LoadedCluster cluster) throws IOException {
-    long nanos = CostedLoad.cpuNanos(cluster.processes());
-    for (ProcessHandle process : cluster.processes()) {
-      try (var threads = Files.newDirectoryStream(Path.of("/proc/" + process.pid() + "/task"))) {
-        for (Path thread : threads) {
-          nanos -= compilerNanos(thread);
-        }
-      }
-    }
-    return nanos;
-  }
-
-  private static long compilerNanos(Path thread) throws IOException {
-    try {
-      return Files.readString(thread.resolve("comm")).contains("CompilerThre")
-          ? Long.parseLong(Files.readString(thread.resolve("schedstat")).split(" ", 2)[0])
-          : 0;
-    } catch (NoSuchFileException ended) {
-      return 0;
-    }
-  }
-
   private Running idle(int shards) throws Exception {
     LoadedCluster cluster = LoadedCluster.start(stage, 3, shards);
-    return length -> {
-      long start = System.nanoTime();
-      long before = cpuNanos(cluster);
-      Await.pause(length);
-      return 1e3 * (cpuNanos(cluster) - before) / (System.nanoTime() - start);
-    };
+    return length -> 1e3 * ProcessUsage.cores(cluster.processes(), length);
   }
 }

@@ -55,6 +55,12 @@ import picocli.CommandLine.Option;
           + " selected. The shards-* cases compare 1,024 shards with 16; shards-idle needs 12 GB of"
           + " memory.",
       "",
+      "--case definitions selects the definitions-* cases, which run only if selected. They measure"
+          + " the CPU and threads of up to 1,000 idle definitions, the first result after sleep,"
+          + " the threads of six and of two replayers, and a small signal's latency beside a hot"
+          + " key, a costly expression, a rebuild and a plug-in that blocks. They need Linux and"
+          + " MariaDB. With fewer --records, they use proportionally fewer definitions.",
+      "",
       "--case metrics measures the cost of the metrics by namespace.",
       "--case tls selects tls-get, tls-get-direct and tls-put, which run only if selected. They"
           + " compare a cluster with TLS and an API token with one in plaintext, in about four"

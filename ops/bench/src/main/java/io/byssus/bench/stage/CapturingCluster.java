@@ -24,7 +24,7 @@ public final class CapturingCluster<D extends GrowingTable> implements AutoClose
       kind: ChangeSource
       metadata: {name: bench}
       spec:
-        partitions: 4
+        partitions: %d
         mariadb: {address: "127.0.0.1:%d", user: %s, passwordFile: bench}
         tables: [bench.*]
       """;
@@ -94,8 +94,13 @@ public final class CapturingCluster<D extends GrowingTable> implements AutoClose
 
   /** The definition that captures all tables of a database. */
   static String source(ReplayerCluster cluster, CapturedDatabase database) throws Exception {
+    return source(cluster, database, EventTopic.PARTITIONS);
+  }
+
+  static String source(ReplayerCluster cluster, CapturedDatabase database, int partitions)
+      throws Exception {
     cluster.secret("bench", EmbeddedMariaDb.CAPTURE_PASSWORD);
-    return SOURCE.formatted(database.port(), EmbeddedMariaDb.CAPTURE_USER);
+    return SOURCE.formatted(partitions, database.port(), EmbeddedMariaDb.CAPTURE_USER);
   }
 
   /** What is mirrored. */

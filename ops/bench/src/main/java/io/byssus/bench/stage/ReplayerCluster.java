@@ -20,6 +20,8 @@ import java.util.List;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
+import java.util.jar.JarEntry;
+import java.util.jar.JarOutputStream;
 
 /** A cluster with a replayer, and a client of it. */
 final class ReplayerCluster implements AutoCloseable {
@@ -49,7 +51,14 @@ final class ReplayerCluster implements AutoCloseable {
 
   /** Starts all, and then what uses it; where that fails, nothing runs any more. */
   static <T> T start(Stage stage, JvmShape replayer, Use<T> use) throws Exception {
-    return start(stage, config -> config.withJvm(NodeRole.REPLAYER, replayer), use);
+    // A pause between two measurements must not add a wake-up to a latency.
+    return start(
+        stage,
+        config ->
+            config
+                .withJvm(NodeRole.REPLAYER, replayer)
+                .withSetting(NodeRole.REPLAYER, "sleep-after", "7d"),
+        use);
   }
 
   /** Starts a cluster with a changed configuration. */
@@ -80,6 +89,10 @@ final class ReplayerCluster implements AutoCloseable {
 
   ByssusClient client() {
     return client;
+  }
+
+  ClusterProcesses processes() {
+    return processes;
   }
 
   /** The address of a dispatcher. */
@@ -115,6 +128,17 @@ final class ReplayerCluster implements AutoCloseable {
   /** Writes a file that definitions name. */
   void secret(String name, String text) throws IOException {
     Files.writeString(folder.resolve("secrets").resolve(name), text);
+  }
+
+  /** Installs a class that depends only on the JDK and its interface as a plug-in. */
+  void plugin(Class<?> type) throws IOException {
+    String file = type.getName().replace('.', '/') + ".class";
+    Path directory = Files.createDirectories(folder.resolve("plugins").resolve(type.getName()));
+    try (var jar = new JarOutputStream(Files.newOutputStream(directory.resolve("plugin.jar")));
+        var bytes = type.getResourceAsStream("/" + file)) {
+      jar.putNextEntry(new JarEntry(file));
+      bytes.transferTo(jar);
+    }
   }
 
   /** Applies definitions, of which one fills namespaces; returns when so many are served. */

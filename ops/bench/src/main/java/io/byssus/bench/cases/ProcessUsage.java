@@ -1,0 +1,61 @@
+package io.byssus.bench.cases;
+
+import io.byssus.runtime.Await;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/** Reads the CPU time and the threads of JVMs from Linux's {@code /proc}. */
+final class ProcessUsage {
+  private ProcessUsage() {}
+
+  /** The cores used over a period. Omits the JIT compilers, which stay busy for minutes. */
+  static double cores(List<ProcessHandle> processes, Duration length)
+      throws IOException, InterruptedException {
+    long start = System.nanoTime();
+    long before = cpuNanos(processes);
+    Await.pause(length);
+    return (double) (cpuNanos(processes) - before) / (System.nanoTime() - start);
+  }
+
+  /** The number of threads of all processes together. */
+  static int threadCount(List<ProcessHandle> processes) throws IOException {
+    int count = 0;
+    for (ProcessHandle process : processes) {
+      count += threads(process).size();
+    }
+    return count;
+  }
+
+  private static List<Path> threads(ProcessHandle process) throws IOException {
+    try (var threads = Files.list(Path.of("/proc/" + process.pid() + "/task"))) {
+      return threads.toList();
+    }
+  }
+
+  private static long cpuNanos(List<ProcessHandle> processes) throws IOException {
+    long nanos = CostedLoad.cpuNanos(processes);
+    for (ProcessHandle process : processes) {
+      for (Path thread : threads(process)) {
+        nanos -= compilerNanos(thread);
+      }
+    }
+    return nanos;
+  }
+
+  private static long compilerNanos(Path thread) throws IOException {
+    try {
+      return Files.readString(thread.resolve("comm")).contains("CompilerThre")
+          ? Long.parseLong(Files.readString(thread.resolve("schedstat")).split(" ", 2)[0])
+          : 0;
+    } catch (IOException e) {
+      // A thread that ends between opening and reading its file causes no NoSuchFileException.
+      if (Files.exists(thread)) {
+        throw e;
+      }
+      return 0;
+    }
+  }
+}
