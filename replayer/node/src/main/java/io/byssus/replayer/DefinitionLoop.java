@@ -4,6 +4,7 @@ import io.byssus.client.ByssusClient;
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.clustermap.Lineage;
 import io.byssus.definitions.family.Ownership;
+import io.byssus.definitions.family.Plugins;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.model.ByssusException;
 import io.byssus.proto.internal.v1.Cluster;
@@ -140,12 +141,16 @@ final class DefinitionLoop implements AutoCloseable {
         .follow(
             listing.generations(),
             parts.placement()::hosting,
-            generation -> context(name, client.get(), generation));
+            generation ->
+                context(name, client.get(), generation, parts.guard().of(generation.number())));
     parts
         .operations()
         .knows(
             fenced ? List.of() : listing.generations(),
-            generation -> context(name, client.get(), generation));
+            // An operation also runs where its generation does not, so it loads its own classes.
+            generation ->
+                context(
+                    name, client.get(), generation, new PluginClasses(parts.config().plugins())));
     if (followed != listing.revision()) {
       followed = listing.revision();
       // The response places the new generations.
@@ -183,7 +188,7 @@ final class DefinitionLoop implements AutoCloseable {
   }
 
   private ReplayerContext context(
-      String clusterName, ByssusClient client, ReadGeneration generation) {
+      String clusterName, ByssusClient client, ReadGeneration generation, Plugins classes) {
     return new ReplayerContext(
         clusterName,
         () -> new Ownership(Lineage.of(parts.map().get()), clusterName, listing.entries()),
@@ -198,7 +203,7 @@ final class DefinitionLoop implements AutoCloseable {
         parts.config().plugins(),
         parts.config().history(),
         reportChanged,
-        parts.guard().of(generation.number()));
+        classes);
   }
 
   private static ReplayerContext.ConnectorStatus status(ConnectorState state) {

@@ -139,7 +139,7 @@ final class GenerationHost implements AutoCloseable {
   /** What each generation reports. */
   List<GenerationReport> reports() {
     return hosted.values().stream()
-        .filter(HostedGeneration::concerned)
+        .filter(HostedGeneration::hasReport)
         .map(HostedGeneration::report)
         .toList();
   }

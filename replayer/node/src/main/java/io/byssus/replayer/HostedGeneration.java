@@ -358,7 +358,7 @@ final class HostedGeneration {
    * Whether there is something to report. A removal must not wait for a process that does not know
    * the generation's kind, because it never ran there.
    */
-  synchronized boolean concerned() {
+  synchronized boolean hasReport() {
     return hosting == Hosting.NONE
         ? run.isPresent() || guard.suspicion().isPresent()
         : !read.removing() || read.family().isPresent();

@@ -39,7 +39,7 @@ public final class ViewsFamily implements TableFamily {
 
   @Override
   public GenerationRun start(RunnableGeneration generation, ReplayerContext context) {
-    return ViewRun.start(generation, context);
+    return ViewRun.start(generation, context, sleeping);
   }
 
   @Override

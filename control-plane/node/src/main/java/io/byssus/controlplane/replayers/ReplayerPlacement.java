@@ -40,7 +40,7 @@ final class ReplayerPlacement {
     List<Integer> eligible = beat.request().getEligibleGenerationsList();
     String nodeId = beat.node().getNodeId();
     if (planner.isPending(eligible)
-        || !planner.knows(nodeId, beat.node().getInstanceId(), eligible)) {
+        || !planner.hasOffer(nodeId, beat.node().getInstanceId(), eligible)) {
       update(term.state(), reports.get());
     }
     planner.placement(nodeId, beat.node().getInstanceId()).ifPresent(beat.response()::setPlacement);
@@ -85,11 +85,11 @@ final class ReplayerPlacement {
     if (generation.getFrozen()
         || definition.hasPause()
         || (!reports.isEmpty() && reports.stream().allMatch(GenerationReport::getAsleep))) {
-      return Activity.ASLEEP;
+      return Activity.INACTIVE;
     }
     List<PartStatus> parts = reports.stream().flatMap(one -> one.getPartsList().stream()).toList();
     if (reports.isEmpty() || !parts.stream().allMatch(PartStatus::getRunning)) {
-      return Activity.UNSTEADY;
+      return Activity.STARTING_OR_FAILING;
     }
     if (ProblemDetector.lag(parts).isPresent()) {
       return reports.stream().allMatch(ReplayerPlacement::hasWork)
@@ -97,7 +97,7 @@ final class ReplayerPlacement {
           : Activity.LAGGING;
     }
     return generation.getState() == GenerationState.BUILDING
-        ? Activity.UNSTEADY
+        ? Activity.STARTING_OR_FAILING
         : Activity.KEEPING_UP;
   }
 

@@ -55,10 +55,10 @@ public final class ReplayerPlanner {
 
   /** What the reports say about a generation. */
   public enum Activity {
-    /** It costs nothing, so moving it gains nothing. */
-    ASLEEP,
+    /** It sleeps, is paused or is frozen. It costs nothing, so moving it gains nothing. */
+    INACTIVE,
     /** It is being built, or has an error. */
-    UNSTEADY,
+    STARTING_OR_FAILING,
     KEEPING_UP,
     /** It lags, but some of its replayers have no work, so another would have none either. */
     LAGGING,
@@ -78,7 +78,11 @@ public final class ReplayerPlanner {
     /** The first is the primary one. */
     final List<String> hosts = new ArrayList<>();
 
-    Activity activity = Activity.UNSTEADY;
+    Activity activity = Activity.STARTING_OR_FAILING;
+
+    /** False if it has its replayers from an upgrade or an earlier leader, in no order. */
+    boolean spread;
+
     long changedNanos;
     long laggedNanos;
     long unsaturatedNanos;
@@ -167,18 +171,21 @@ public final class ReplayerPlanner {
   }
 
   private void resize(int number, Placed generation, long nowNanos) {
+    boolean isNew = generation.hosts.isEmpty();
     while (generation.hosts.size() < HOSTS && add(number, generation, nowNanos)) {
-      if (generation.hosts.size() > 1 && generation.activity != Activity.UNSTEADY) {
-        generation.replacedNanos = Optional.of(nowNanos);
-      }
+      generation.replacedNanos = isNew ? Optional.empty() : Optional.of(nowNanos);
     }
     if (hasPassed(generation.unsaturatedNanos, SPREAD_AFTER, nowNanos)
         && hasPassed(generation.changedNanos, SPREAD_AFTER, nowNanos)) {
-      add(number, generation, nowNanos);
+      generation.spread |= add(number, generation, nowNanos);
     } else if (generation.hosts.size() > HOSTS
+        && (generation.activity == Activity.KEEPING_UP || generation.activity == Activity.INACTIVE)
         && hasPassed(generation.laggedNanos, SHRINK_AFTER, nowNanos)
         && hasPassed(generation.changedNanos, SHRINK_AFTER, nowNanos)) {
-      remove(busiest(generation), generation, nowNanos);
+      // The newest replayer is the most likely to lack the state.
+      String newest = generation.hosts.get(generation.hosts.size() - 1);
+      remove(generation.spread ? newest : busiest(generation), generation, nowNanos);
+      generation.replacedNanos = Optional.of(nowNanos);
     }
   }
 
@@ -231,7 +238,7 @@ public final class ReplayerPlanner {
 
   private void count(String id, Placed generation, int change) {
     hosts.get(id).all += change;
-    hosts.get(id).awake += generation.activity == Activity.ASLEEP ? 0 : change;
+    hosts.get(id).awake += generation.activity == Activity.INACTIVE ? 0 : change;
   }
 
   private Optional<String> leastLoaded(int number, Placed generation) {
@@ -244,7 +251,7 @@ public final class ReplayerPlanner {
 
   private Comparator<String> byLoad(Placed generation) {
     Comparator<String> all = Comparator.comparingInt(id -> hosts.get(id).all);
-    return generation.activity == Activity.ASLEEP
+    return generation.activity == Activity.INACTIVE
         ? all
         : Comparator.<String>comparingInt(id -> hosts.get(id).awake).thenComparing(all);
   }
@@ -265,7 +272,7 @@ public final class ReplayerPlanner {
   }
 
   /** Whether the last {@link #update} had a replayer's current offer. */
-  public boolean knows(String nodeId, String instanceId, Collection<Integer> eligible) {
+  public boolean hasOffer(String nodeId, String instanceId, Collection<Integer> eligible) {
     Host host = hosts.get(nodeId);
     return host != null
         && host.replayer.instanceId().equals(instanceId)

@@ -81,7 +81,7 @@ final class ReplayerPlannerTest {
   @Test
   void addedReplayersDivideTheLoadAndEachGenerationKeepsACopyOfItsState() {
     addReplayers(2);
-    IntStream.range(0, 60).forEach(number -> generations.put(number, Activity.UNSTEADY));
+    IntStream.range(0, 60).forEach(number -> generations.put(number, Activity.STARTING_OR_FAILING));
     step();
     generations.replaceAll((number, any) -> Activity.KEEPING_UP);
     addReplayers(6);
@@ -103,7 +103,8 @@ final class ReplayerPlannerTest {
     addReplayers(4);
     generations.put(1, Activity.LAGGING);
     run(Duration.ofMinutes(1));
-    assertEquals(2, hosts(1).size());
+    Set<String> first = hosts(1);
+    assertEquals(2, first.size());
     generations.put(1, Activity.SATURATED);
     run(ReplayerPlanner.SPREAD_AFTER.multipliedBy(3));
     assertEquals(4, hosts(1).size());
@@ -111,13 +112,13 @@ final class ReplayerPlannerTest {
     run(ReplayerPlanner.SHRINK_AFTER.plus(STEP));
     assertEquals(3, hosts(1).size());
     run(ReplayerPlanner.SHRINK_AFTER.multipliedBy(5));
-    assertEquals(2, hosts(1).size());
+    assertEquals(first, hosts(1));
   }
 
   @Test
   void everyReplayerRemovesAGenerationForWhichNoneIsEligible() {
     replayers.putAll(Map.of("a", any -> false, "b", any -> false));
-    generations.put(1, Activity.UNSTEADY);
+    generations.put(1, Activity.STARTING_OR_FAILING);
     step();
     assertEquals(Set.of(), hosts(1));
     generations.put(1, Activity.REMOVING);

@@ -39,7 +39,7 @@ final class HarmfulClassesTest {
           last = new byte[1 << 20];
           switch ((String) event.get("does")) {
             case "leak" -> KEPT.add(last);
-            case "halt" -> Runtime.getRuntime().halt(1);
+            case "halt" -> System.exit(1);
             default -> {}
           }
           return List.of(event);

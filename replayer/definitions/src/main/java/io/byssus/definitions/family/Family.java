@@ -83,7 +83,7 @@ public interface Family {
 
   /**
    * Starts to keep the status of a sleeping generation current. The parts that the result reports
-   * are merged into those of the same name. Must not block.
+   * are merged into those of the same name, or added. Must not block.
    */
   default Optional<GenerationRun> monitorSleep(
       SleepingGeneration sleeping, ReplayerContext context) {

@@ -24,7 +24,7 @@ public interface Plugins {
    * The replayer has unloaded the class, and is about to stop the generation. This is no failure of
    * the record that is being processed, so it must not be turned into a result or a dead letter.
    */
-  final class Suspended extends Error {
+  final class Suspended extends LinkageError {
     private static final long serialVersionUID = 1;
 
     /** Creates the error. */

@@ -41,7 +41,7 @@ final class CrashJournal {
 
   /** The entry of one generation. */
   static final class Entry {
-    private final ByteBuffer fields;
+    private ByteBuffer fields;
     private int calls;
 
     private Entry(ByteBuffer fields) {
@@ -52,6 +52,13 @@ final class CrashJournal {
     synchronized void addCalls(int change) {
       calls += change;
       fields.putInt(CALLS, calls);
+    }
+
+    /** Erases the evidence, and stores none from now on. Returns the stored fields. */
+    private synchronized ByteBuffer detach() {
+      ByteBuffer stored = fields.putInt(CALLS, 0).putInt(FILLS_HEAP, 0);
+      fields = ByteBuffer.allocate(ENTRY_BYTES);
+      return stored;
     }
 
     synchronized void setFillsHeap(boolean fills) {
@@ -119,6 +126,17 @@ final class CrashJournal {
   synchronized void clearStrikes(int generation) {
     suspects.remove(generation);
     Optional.ofNullable(entries.get(generation)).ifPresent(one -> one.fields.putInt(STRIKES, 0));
+  }
+
+  /** Frees the entry of a generation that no longer exists. */
+  synchronized void remove(int generation) {
+    Optional.ofNullable(entries.remove(generation))
+        .ifPresent(one -> one.detach().putInt(STRIKES, 0).putInt(GENERATION, 0));
+  }
+
+  /** Records that the process ends on request, whatever its generations are doing. */
+  synchronized void endOrderly() {
+    entries.values().forEach(Entry::detach);
   }
 
   private ByteBuffer bytes() {

@@ -1,9 +1,11 @@
 package io.byssus.replayer.guard;
 
+import com.google.common.collect.Sets;
 import io.byssus.definitions.family.Plugins;
 import io.byssus.definitions.family.RunnableGeneration;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -71,7 +73,10 @@ public final class ProcessGuard {
   public void follow(List<RunnableGeneration> generations) {
     Set<Integer> numbers =
         generations.stream().map(RunnableGeneration::number).collect(Collectors.toSet());
-    guards.keySet().retainAll(numbers);
+    for (int gone : Sets.difference(guards.keySet(), numbers).immutableCopy()) {
+      guards.remove(gone);
+      journal.remove(gone);
+    }
     if (Math.min(Heap.used(), Heap.usedAfterLastCollection()) < CRITICAL * capacity) {
       allocatedByThreads = Map.of();
       blame(Optional.empty());
@@ -95,9 +100,17 @@ public final class ProcessGuard {
     fillsHeap = next;
   }
 
-  /** Reports that the process ends on request, so that a full heap is not its cause. */
+  /** Reports that the replayer stops. That is no crash, unless a user's class has requested it. */
   public void stopping() {
-    blame(Optional.empty());
+    if (Thread.getAllStackTraces().values().stream().noneMatch(ProcessGuard::exitsFromClass)) {
+      journal.endOrderly();
+    }
+  }
+
+  private static boolean exitsFromClass(StackTraceElement[] stack) {
+    List<String> classes = Arrays.stream(stack).map(StackTraceElement::getClassName).toList();
+    return classes.contains("java.lang.Shutdown")
+        && classes.stream().anyMatch(name -> name.startsWith(GenerationGuard.class.getName()));
   }
 
   void allocated(long bytes) {

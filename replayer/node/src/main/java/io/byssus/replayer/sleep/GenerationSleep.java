@@ -33,10 +33,10 @@ public final class GenerationSleep {
   private Optional<Asleep> asleep = Optional.empty();
   private Optional<Awake> awake = Optional.empty();
 
-  /** The record with which the generation last slept, unless it was in doubt. */
+  /** The record with which the generation last slept, unless it was invalid. */
   private Optional<SleepRecord> previous = Optional.empty();
 
-  /** Whether the next start needs no stored record and no turn. */
+  /** Whether the next start needs no stored record and no permit. */
   private boolean admitted;
 
   /**
@@ -81,7 +81,7 @@ public final class GenerationSleep {
 
   /**
    * Returns whether a generation without a run must be started now. Otherwise it sleeps, by its own
-   * or by a stored record, or waits for its turn.
+   * or by a stored record, or waits for its permit.
    */
   public synchronized boolean mustStart(Subject subject) {
     if (asleep.isEmpty() && !admitted) {
@@ -100,7 +100,7 @@ public final class GenerationSleep {
     Sleeper sleeper = asleep.get().sleeper();
     if (sleeper.record().getDefinitionDigest() != subject.digest()
         || (subject.primary() && !sleeper.isComplete())) {
-      host.sleepers.wake(sleeper, Cause.DOUBT);
+      host.sleepers.wake(sleeper, Cause.RECORD_INVALID);
     }
     Cause cause = sleeper.cause();
     if (cause == Cause.NONE
@@ -109,7 +109,7 @@ public final class GenerationSleep {
       return false;
     }
     log.debug("Waking a definition: generation={} cause={}", number, cause);
-    previous = Optional.of(sleeper.record()).filter(any -> cause != Cause.DOUBT);
+    previous = Optional.of(sleeper.record()).filter(any -> cause != Cause.RECORD_INVALID);
     endSleep();
     admitted = true;
     return true;
@@ -125,24 +125,24 @@ public final class GenerationSleep {
       previous = Optional.empty();
     }
     Awake current = awake.orElseThrow();
-    boolean crowded = host.starts.isCrowded(System.nanoTime());
+    boolean contended = host.starts.isContended(System.nanoTime());
     Duration interval = host.times.checkInterval();
-    if (current.check.isAboutToSleep() || (crowded && !current.check.hadInput())) {
+    if (current.check.isAboutToSleep() || (contended && !current.check.hadInput())) {
       interval = Comparators.min(interval, SHORT_CHECK_INTERVAL);
     }
     if (current.result.isEmpty()
         && !current.checking
         && System.nanoTime() - current.checkedAt >= interval.toNanos()) {
       current.checking = true;
-      threads.execute(() -> check(current, subject.primary(), crowded));
+      threads.execute(() -> check(current, subject.primary(), contended));
     }
     return current.result.isPresent();
   }
 
-  private void check(Awake current, boolean primary, boolean crowded) {
+  private void check(Awake current, boolean primary, boolean contended) {
     Optional<IdleCheck.Result> result = Optional.empty();
     try {
-      result = current.check.check(primary, crowded);
+      result = current.check.check(primary, contended);
     } catch (RuntimeException e) {
       // The generation stays awake, and its run reports what is wrong.
       log.debug("Failed to check whether a definition is idle: generation={}", number, e);
@@ -162,31 +162,33 @@ public final class GenerationSleep {
    * Closes a run after {@link #maySleep}, and begins to sleep. If it does not, call {@link #stop}.
    */
   public void fallAsleep(Subject subject, GenerationRun run) {
-    ReplayerContext context = subject.context().get();
     IdleCheck.Result result;
-    synchronized (this) {
-      result = awake.orElseThrow().result.orElseThrow();
+    SleepRecord.Builder record;
+    try (run) {
+      synchronized (this) {
+        result = awake.orElseThrow().result.orElseThrow();
+      }
+      record =
+          result.record().toBuilder().setDefinitionDigest(subject.digest()).setReport(run.report());
+      record.addAllMeters(SleepingMeters.save(subject.context().get().metrics(), number));
+      reports.closing(run, record.getReport());
     }
-    GenerationReport last = run.report();
-    SleepRecord record =
-        result.record().toBuilder()
-            .setDefinitionDigest(subject.digest())
-            .setReport(last)
-            .addAllMeters(SleepingMeters.save(context.metrics(), number))
-            .build();
-    reports.closing(run, last);
-    run.close();
-    if (!RunOffsets.isHealthy(last)) {
+    if (!RunOffsets.isHealthy(record.getReport())) {
       return;
     }
     synchronized (this) {
       release();
-      sleep(subject, record, result.complete());
+      sleep(subject, record.build(), result.complete());
     }
+    if (result.complete()) {
+      threads.execute(() -> store(subject, record.build()));
+    }
+    host.changed.run();
+  }
+
+  private void store(Subject subject, SleepRecord record) {
     try {
-      if (result.complete()) {
-        host.watcher(context).store(record);
-      }
+      host.watcher(subject.context().get()).store(record);
     } catch (KafkaException e) {
       // The generation then only starts once more after a restart, or on another replayer.
       log.info("Failed to store a sleep record: generation={} reason={}", number, e.getMessage());
@@ -209,7 +211,7 @@ public final class GenerationSleep {
     Sleeper sleeper = host.sleepers.add(record, complete);
     Optional<GenerationRun> monitor = Optional.empty();
     try {
-      Runnable wake = () -> host.sleepers.wake(sleeper, Cause.DOUBT);
+      Runnable wake = () -> host.sleepers.wake(sleeper, Cause.RECORD_INVALID);
       monitor =
           subject
               .family()
@@ -234,7 +236,7 @@ public final class GenerationSleep {
     asleep = Optional.empty();
   }
 
-  /** Ends a sleep, and gives up a turn. For a generation that has no run, or may not sleep. */
+  /** Ends a sleep, and gives up a permit. For a generation that has no run, or may not sleep. */
   public synchronized void stop() {
     endSleep();
     release();

@@ -11,8 +11,8 @@ import java.util.Optional;
 /**
  * Decides whether one run of a generation may be closed. For one thread at a time.
  *
- * <p>The order of its questions matters. It reads the ends of the topics first, then checks that
- * all records before them are processed, and only then asks for the timers. A record that arrives
+ * <p>The order of its steps matters. It reads the ends of the topics first, then checks that all
+ * records before them are processed, and only then asks for the timers. A record that arrives
  * meanwhile lies beyond those ends, and so wakes the generation at once.
  */
 final class IdleCheck {
@@ -24,7 +24,7 @@ final class IdleCheck {
   private volatile boolean hadInput;
   private volatile boolean idle;
 
-  /** The questions, each of which may block on Kafka. */
+  /** The queries, each of which may block on Kafka. */
   interface Run {
     /** A record with the run's topics and their current ends; empty while it cannot sleep. */
     Optional<SleepRecord> readEnds();
@@ -59,9 +59,9 @@ final class IdleCheck {
    * Checks once.
    *
    * @param primary whether this replayer must stay awake until it has all timers
-   * @param crowded whether other generations are waiting to start
+   * @param contended whether other generations are waiting to start
    */
-  Optional<Result> check(boolean primary, boolean crowded) {
+  Optional<Result> check(boolean primary, boolean contended) {
     Optional<SleepRecord> ends = run.readEnds();
     if (ends.isEmpty()) {
       return Optional.empty();
@@ -74,7 +74,7 @@ final class IdleCheck {
       idle = false;
       return Optional.empty();
     }
-    idle = clock.millis() - inputChangedMs >= times.idle().toMillis() || (crowded && !hadInput);
+    idle = clock.millis() - inputChangedMs >= times.idle().toMillis() || (contended && !hadInput);
     if (!idle || !run.hasPassedEnds()) {
       return Optional.empty();
     }

@@ -21,7 +21,7 @@ import java.util.function.Function;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartition;
 
-/** Answers the questions of an {@link IdleCheck} from a run and from Kafka. */
+/** Answers the queries of an {@link IdleCheck} from a run and from Kafka. */
 final class RunOffsets implements IdleCheck.Run {
   private final RunnableGeneration generation;
   private final GenerationRun run;
@@ -38,10 +38,10 @@ final class RunOffsets implements IdleCheck.Run {
     this.context = context;
   }
 
-  private <T> T withTopics(Function<Topics, T> question) {
+  private <T> T withTopics(Function<Topics, T> query) {
     try (Topics topics =
         context.kafka().topics(context.clusterName(), SleepWatcher.KAFKA_TIMEOUT)) {
-      return question.apply(topics);
+      return query.apply(topics);
     }
   }
 

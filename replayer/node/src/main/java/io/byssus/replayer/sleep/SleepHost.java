@@ -12,7 +12,7 @@ import java.util.concurrent.Executor;
 public final class SleepHost implements AutoCloseable {
   final SleepTimes times;
   final Sleepers sleepers;
-  final StartQueue starts = new StartQueue(System.nanoTime());
+  final StartLimiter starts = new StartLimiter(System.nanoTime());
   final Clock clock = Clock.systemUTC();
   final Runnable changed;
   private SleepWatcher watcher;

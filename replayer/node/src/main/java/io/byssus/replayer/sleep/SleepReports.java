@@ -78,7 +78,9 @@ final class SleepReports {
     for (PartStatus newer : monitor.orElse(GenerationReport.getDefaultInstance()).getPartsList()) {
       report.getPartsBuilderList().stream()
           .filter(part -> part.getPart().equals(newer.getPart()))
-          .forEach(part -> part.mergeFrom(newer));
+          .findFirst()
+          .orElseGet(report::addPartsBuilder)
+          .mergeFrom(newer);
     }
     return report;
   }

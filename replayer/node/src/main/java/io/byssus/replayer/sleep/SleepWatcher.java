@@ -125,7 +125,7 @@ final class SleepWatcher implements AutoCloseable {
     try (Topics topics = kafka.topics(clusterName, KAFKA_TIMEOUT)) {
       var session = new Session(consumer, topics);
       while (loop.isOpen()) {
-        sleepers.reached(clock.millis());
+        sleepers.advanceTime(clock.millis());
         session.step();
         loop.succeeded();
       }
@@ -178,6 +178,9 @@ final class SleepWatcher implements AutoCloseable {
         }
       } catch (TopicAuthorizationException e) {
         sleepers.wake(partition -> e.unauthorizedTopics().contains(partition.topic()));
+        if (e.unauthorizedTopics().contains(records.topic())) {
+          throw e;
+        }
       } catch (KafkaException e) {
         // The failure names no partition, and may repeat, so the ends decide instead.
         if (loop.isOpen()) {

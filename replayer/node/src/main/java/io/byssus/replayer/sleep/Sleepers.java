@@ -38,12 +38,12 @@ final class Sleepers {
   enum Cause {
     /** It keeps sleeping. */
     NONE,
-    /** It has work that may wait for its turn. */
+    /** It has work that may wait for its permit. */
     DEFERRABLE,
     /** It has input, or a timer. */
     WORK,
     /** Its record may be wrong, so it stays awake as long as after a start. */
-    DOUBT
+    RECORD_INVALID
   }
 
   /** One sleep of one generation. */
@@ -140,7 +140,7 @@ final class Sleepers {
         .filter(watched -> unreadable.test(watched.getKey()))
         .map(Map.Entry::getValue)
         .toList()
-        .forEach(sleeper -> wake(sleeper, Cause.DOUBT));
+        .forEach(sleeper -> wake(sleeper, Cause.RECORD_INVALID));
   }
 
   /** The assignment, if it has changed since the last call. A new consumer gets a whole one. */
@@ -168,14 +168,14 @@ final class Sleepers {
   }
 
   /** Takes the current time. */
-  synchronized void reached(long nowMs) {
+  synchronized void advanceTime(long nowMs) {
     long leadMs = times.lead().toMillis();
     for (Sleeper sleeper : all()) {
       long sleptMs = nowMs - sleeper.record.getCreatedMs();
       if (nowMs + leadMs >= sleeper.dueMs) {
         wake(sleeper, Cause.WORK);
       } else if (!sleeper.complete && sleptMs >= SleepTimes.MAX_PARTIAL_SLEEP.toMillis()) {
-        wake(sleeper, Cause.DOUBT);
+        wake(sleeper, Cause.RECORD_INVALID);
       } else if (sleptMs >= SleepTimes.MAX_SLEEP.toMillis()) {
         wake(sleeper, Cause.DEFERRABLE);
       }

@@ -39,6 +39,16 @@ final class CrashJournalTest {
   }
 
   @Test
+  void aRequestedStopIsNoCrash() {
+    for (int end = 0; end <= CrashJournal.MAX_STRIKES; end++) {
+      CrashJournal journal = restart(end);
+      assertEquals(Optional.empty(), journal.suspicion(1));
+      journal.entry(1).addCalls(1);
+      journal.endOrderly();
+    }
+  }
+
+  @Test
   void strikesExpire() {
     restart(0).entry(1).addCalls(1);
     restart(1).entry(1).addCalls(1);

@@ -20,7 +20,7 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * One generation with two tasks on two replayers, which run the real {@link IdleCheck} and {@link
  * Sleepers}. A random scheduler interleaves records, timers, rebalances, crashes and suspensions,
- * also between the questions of a check. The control plane never promotes a replayer.
+ * also between the queries of a check. The control plane never promotes a replayer.
  */
 final class SleepModel {
   private static final int TASKS = 2;
@@ -37,7 +37,7 @@ final class SleepModel {
 
   /** The rules that the runs and their host must follow. */
   enum Rule {
-    /** A record has the ends that were read before the other questions. */
+    /** A record has the ends that were read before the other queries. */
     ENDS_FIRST,
     /** The groups have committed everything before those ends. */
     ALL_COMMITTED,
@@ -220,10 +220,10 @@ final class SleepModel {
       }
       IntStream.range(0, TASKS)
           .forEach(i -> sleepers.reached(new TopicPartition("events", i), tasks.get(i).end));
-      sleepers.reached(nowMs);
+      sleepers.advanceTime(nowMs);
       if (sleeper != null && sleeper.cause() != Cause.NONE) {
         sleepers.remove(sleeper);
-        start(Optional.of(sleeper.record()).filter(any -> sleeper.cause() != Cause.DOUBT));
+        start(Optional.of(sleeper.record()).filter(any -> sleeper.cause() != Cause.RECORD_INVALID));
       }
     }
 

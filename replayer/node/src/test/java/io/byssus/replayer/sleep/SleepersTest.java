@@ -64,26 +64,26 @@ final class SleepersTest {
   }
 
   @Test
-  void aRecordEndsTheWaitForATurn() {
+  void aRecordEndsTheWaitForAPermit() {
     Sleeper sleeper = sleepers.add(record(1, 5).build(), true);
-    sleepers.reached(SleepTimes.MAX_SLEEP.toMillis());
+    sleepers.advanceTime(SleepTimes.MAX_SLEEP.toMillis());
     assertEquals(Cause.DEFERRABLE, sleeper.cause());
     sleepers.reached(EVENTS, 6);
     assertEquals(Cause.WORK, sleeper.cause());
   }
 
   @Test
-  void turnsAreLimitedAndExpire() {
-    var queue = new StartQueue(0);
-    for (int number = 0; number < StartQueue.MAX_TURNS; number++) {
-      assertEquals(number < StartQueue.MAX_DEFERRABLE_TURNS, queue.tryAcquire(number, true, 0));
+  void permitsAreLimitedAndExpire() {
+    var queue = new StartLimiter(0);
+    for (int number = 0; number < StartLimiter.MAX_PERMITS; number++) {
+      assertEquals(number < StartLimiter.MAX_DEFERRABLE_PERMITS, queue.tryAcquire(number, true, 0));
       assertTrue(queue.tryAcquire(number, false, 0));
     }
     assertFalse(queue.tryAcquire(100, false, 0));
-    assertTrue(queue.isCrowded(1));
+    assertTrue(queue.isContended(1));
     queue.release(0);
     assertTrue(queue.tryAcquire(100, false, 0));
     assertTrue(queue.tryAcquire(101, false, TimeUnit.MINUTES.toNanos(1)));
-    assertFalse(queue.isCrowded(TimeUnit.MINUTES.toNanos(1)));
+    assertFalse(queue.isContended(TimeUnit.MINUTES.toNanos(1)));
   }
 }

@@ -224,6 +224,8 @@ final class EventReader {
       throws BadEventException {
     try {
       return function.apply(event);
+    } catch (Plugins.Suspended e) {
+      throw e;
     } catch (Exception | LinkageError | StackOverflowError e) {
       // Whatever others' code does, it must not stop the events behind this one.
       throw new BadEventException(Plugins.className(function) + ": " + e);

@@ -11,41 +11,40 @@ import io.byssus.views.run.SleepingViews.View;
 import io.byssus.views.spec.Freshness;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Probes each source once for all sleeping views that read it. If the probe completes and a view's
- * topics have not grown, the view includes every commit before the probe. Owns one thread.
+ * Probes one source for all sleeping views that read it. If a probe completes and a view's topics
+ * have not grown, the view includes every commit before the probe. Owns one thread.
  */
 final class SharedProbes {
-  private static final Duration STEP = Duration.ofMillis(200);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration POLL = Duration.ofMillis(500);
 
-  private final Collection<View> views;
+  final Set<View> views = ConcurrentHashMap.newKeySet();
+  private final ChangeTopics source;
   private final ReplayerContext context;
   private final Clock clock = Clock.systemUTC();
   private final ServiceLoop loop;
 
-  /** A probe that was sent for some views. */
-  private record Round(long startedMs, List<View> views) {}
-
-  /** {@code views} may change at any time. */
-  SharedProbes(Collection<View> views, ReplayerContext context) {
-    this.views = views;
+  SharedProbes(ChangeTopics source, ReplayerContext context) {
+    this.source = source;
     this.context = context;
     this.loop =
-        ServiceLoop.named("sleeping-views").backoff(STEP, Freshness.INTERVAL).build(this::run);
+        ServiceLoop.named(source.prefix() + "sleeping-views")
+            .onFailure(failure -> hold("its source cannot be probed: " + failure.getMessage()))
+            .build(this::run);
   }
 
-  SharedProbes start() {
+  void start() {
     loop.start();
-    return this;
   }
 
   /** Ends the thread without waiting for it. */
@@ -53,79 +52,64 @@ final class SharedProbes {
     loop.stop();
   }
 
-  private Set<ChangeTopics> sources() {
-    return views.stream()
-        .flatMap(view -> view.tables.keySet().stream())
-        .collect(Collectors.toSet());
+  private void hold(String reason) {
+    views.forEach(view -> view.heldBy(source, reason));
   }
 
   private void run() {
-    Set<ChangeTopics> sources = sources();
-    Map<ChangeTopics, Round> rounds = new HashMap<>();
-    try (Topics topics = context.kafka().topics(context.clusterName());
-        var producer =
-            context.kafka().producer("byssus-sleeping-views", Duration.ofSeconds(10), Map.of());
-        var probes = new ProbeSender(sources, context.kafka(), topics, producer)) {
-      while (loop.isOpen() && sources.equals(sources())) {
-        for (ChangeTopics source : sources) {
-          Round last = rounds.get(source);
-          if (last == null || isOver(source, last, probes)) {
-            rounds.put(source, start(source, probes));
-          }
-        }
-        if (sources.stream().anyMatch(source -> probes.heldBy(source).isPresent())) {
-          probes
-              .poll(STEP)
-              .keySet()
-              .forEach(source -> complete(source, rounds.get(source), topics));
-        } else {
-          loop.pause(STEP);
+    try (Topics topics = context.kafka().topics(context.clusterName(), TIMEOUT);
+        var producer = context.kafka().producer("byssus-sleeping-views", TIMEOUT, Map.of());
+        var probes = new ProbeSender(List.of(source), context.kafka(), topics, producer)) {
+      while (loop.isOpen()) {
+        long startedMs = clock.millis();
+        List<View> probed = List.copyOf(views);
+        if (probe(probed, probes, startedMs)) {
+          advance(probed, topics, startedMs);
         }
         loop.succeeded();
+        loop.pause(Freshness.INTERVAL.minusMillis(clock.millis() - startedMs));
       }
     }
   }
 
-  /** A table that holds the probe wakes its views, which then report why. The others go on. */
-  private boolean isOver(ChangeTopics source, Round round, ProbeSender probes) {
-    if (clock.millis() - round.startedMs() < Freshness.INTERVAL.toMillis()) {
-      return false;
-    }
-    probes
-        .heldTable(source)
-        .ifPresent(
-            table ->
-                round.views().stream()
-                    .filter(
-                        view ->
-                            view.tables.get(source).stream()
-                                .anyMatch(used -> used.name().equals(table)))
-                    .forEach(View::wake));
-    return probes.heldBy(source).isEmpty() || probes.heldTable(source).isPresent();
-  }
-
-  private Round start(ChangeTopics source, ProbeSender probes) {
-    var round =
-        new Round(
-            clock.millis(),
-            views.stream().filter(view -> view.tables.containsKey(source)).toList());
+  /** Returns whether the probe has completed. A table that holds it wakes the table's views. */
+  private boolean probe(List<View> probed, ProbeSender probes, long startedMs) {
     Map<TableName, ColumnUse> tables = new HashMap<>();
-    for (View view : round.views()) {
+    for (View view : probed) {
       view.tables
           .get(source)
           .forEach(used -> tables.merge(used.name(), used.use(), ColumnUse::and));
     }
     probes.start(source, tables, true);
-    return round;
+    while (loop.isOpen()) {
+      if (!probes.poll(POLL).isEmpty()) {
+        return true;
+      }
+      if (clock.millis() - startedMs < Freshness.INTERVAL.toMillis()) {
+        continue;
+      }
+      Optional<TableName> table = probes.heldTable(source);
+      if (table.isPresent()) {
+        probed.stream()
+            .filter(
+                view ->
+                    view.tables.get(source).stream()
+                        .anyMatch(used -> used.name().equals(table.get())))
+            .forEach(View::wake);
+        return false;
+      }
+      probes.heldBy(source).ifPresent(this::hold);
+    }
+    return false;
   }
 
-  private static void complete(ChangeTopics source, Round round, Topics topics) {
+  private void advance(List<View> probed, Topics topics, long timeMs) {
     Set<TopicPartition> partitions = new HashSet<>();
-    round.views().forEach(view -> partitions.addAll(view.processed(source).keySet()));
+    probed.forEach(view -> partitions.addAll(view.processed(source).keySet()));
     Map<TopicPartition, Long> ends = topics.ends(partitions);
-    for (View view : round.views()) {
+    for (View view : probed) {
       if (ends.entrySet().containsAll(view.processed(source).entrySet())) {
-        view.includes(source, round.startedMs());
+        view.includes(source, timeMs);
       }
     }
   }

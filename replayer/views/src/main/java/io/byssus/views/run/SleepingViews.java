@@ -2,33 +2,43 @@ package io.byssus.views.run;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import io.byssus.clustermap.health.PartStates;
 import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.SleepingGeneration;
 import io.byssus.proto.definitions.v1.PartStatus;
+import io.byssus.proto.definitions.v1.PartStatus.Role;
 import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.proto.internal.v1.WatchedTopic;
 import io.byssus.runtime.Meters;
 import io.byssus.tables.CaptureJson;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.Probe;
+import io.byssus.views.spec.Freshness;
 import io.byssus.views.spec.ViewSource;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Keeps the freshness of a replayer's sleeping views current. They share one {@link SharedProbes},
- * which runs while there are any. Thread-safe.
+ * Keeps the freshness of a replayer's sleeping views current. Those of one source share {@link
+ * SharedProbes}. Thread-safe.
  */
 public final class SleepingViews {
-  private final Set<View> views = ConcurrentHashMap.newKeySet();
-  private Optional<SharedProbes> probes = Optional.empty();
+  private static final Duration MAX_RECORD_AGE = Duration.ofMinutes(1);
+
+  private final Map<ChangeTopics, SharedProbes> probes = new HashMap<>();
+
+  /** By generation, the freshness with which a view has just woken. */
+  private final Cache<Integer, Long> woken =
+      CacheBuilder.newBuilder().expireAfterWrite(Duration.ofMinutes(1)).build();
 
   /** What a sleeping view needs: by the prefix of each SQL source's topics, the tables it uses. */
   record State(Map<String, List<Probe.Table>> tables) {}
@@ -54,16 +64,29 @@ public final class SleepingViews {
       return Optional.empty();
     }
     var view = new View(sleeping, state, context);
-    views.add(view);
-    probes = probes.or(() -> Optional.of(new SharedProbes(views, context).start()));
+    for (ChangeTopics source : view.tables.keySet()) {
+      SharedProbes shared =
+          probes.computeIfAbsent(source, any -> new SharedProbes(source, context));
+      shared.views.add(view);
+      if (shared.views.size() == 1) {
+        shared.start();
+      }
+    }
     return Optional.of(view);
   }
 
-  private synchronized void remove(View view) {
-    views.remove(view);
-    if (views.isEmpty()) {
-      probes.ifPresent(SharedProbes::stop);
-      probes = Optional.empty();
+  /** The time before which a view that has just woken includes all commits; empty for others. */
+  public Optional<Long> wokenAsOfMs(int generation) {
+    return Optional.ofNullable(woken.getIfPresent(generation));
+  }
+
+  private synchronized void remove(View view, int generation, long asOfMs) {
+    woken.put(generation, asOfMs);
+    for (ChangeTopics source : view.tables.keySet()) {
+      probes.get(source).views.remove(view);
+      if (probes.get(source).views.isEmpty()) {
+        probes.remove(source).stop();
+      }
     }
   }
 
@@ -72,16 +95,19 @@ public final class SleepingViews {
     final Map<ChangeTopics, List<Probe.Table>> tables = new HashMap<>();
     private final SleepingGeneration sleeping;
     private final Map<ChangeTopics, Long> asOfMs = new HashMap<>();
+    private final Map<ChangeTopics, String> holds = new ConcurrentHashMap<>();
     private final Meters meters;
     private final ViewLag lag;
 
     private View(SleepingGeneration sleeping, State state, ReplayerContext context) {
       this.sleeping = sleeping;
+      // A record of an earlier process can be hours old, so the first probe is awaited instead.
+      boolean recent =
+          Clock.systemUTC().millis() - sleeping.record().getCreatedMs() < MAX_RECORD_AGE.toMillis();
       long known =
-          sleeping.record().getReport().getPartsList().stream()
-              .mapToLong(PartStatus::getCommitsAsOfMs)
-              .max()
-              .orElse(0);
+          recent
+              ? Freshness.UNKNOWN.orNewer(sleeping.record().getReport().getPartsList()).asOfMs()
+              : 0;
       state.tables().forEach((prefix, used) -> tables.put(new ChangeTopics(prefix), used));
       tables.keySet().forEach(source -> asOfMs.put(source, known));
       String number = Integer.toUnsignedString(sleeping.generation().number());
@@ -112,7 +138,17 @@ public final class SleepingViews {
     /** Records that the documents include a source's commits before a time. */
     synchronized void includes(ChangeTopics source, long timeMs) {
       asOfMs.put(source, timeMs);
-      lag.setAsOf(asOfMs.values().stream().mapToLong(Long::longValue).min().orElseThrow());
+      holds.remove(source);
+      lag.setAsOf(oldestMs());
+    }
+
+    private synchronized long oldestMs() {
+      return asOfMs.values().stream().mapToLong(Long::longValue).min().orElseThrow();
+    }
+
+    /** Records why a source's time is overdue. */
+    void heldBy(ChangeTopics source, String reason) {
+      holds.put(source, reason);
     }
 
     void wake() {
@@ -123,13 +159,18 @@ public final class SleepingViews {
     public GenerationReport report() {
       PartStatus.Builder documents = PartStatus.newBuilder().setPart(ViewRun.DOCUMENTS_PART);
       lag.report(documents);
-      return GenerationReport.newBuilder().addParts(documents).build();
+      GenerationReport.Builder report = GenerationReport.newBuilder().addParts(documents);
+      if (!holds.isEmpty()) {
+        report.addParts(
+            PartStates.running(Freshness.HOLD_PART, Role.NOTICE).addAllWarnings(holds.values()));
+      }
+      return report.build();
     }
 
     @Override
     public void close() {
       meters.close();
-      remove(this);
+      remove(this, sleeping.generation().number(), oldestMs());
     }
   }
 }

@@ -109,8 +109,10 @@ public final class ViewRun implements GenerationRun {
   }
 
   /** Starts this process's part of a generation; returns at once. */
-  public static ViewRun start(RunnableGeneration generation, ReplayerContext context) {
+  public static ViewRun start(
+      RunnableGeneration generation, ReplayerContext context, SleepingViews sleeping) {
     ViewRun run = new ViewRun(generation, context);
+    sleeping.wokenAsOfMs(generation.number()).ifPresent(run.lag::setAsOf);
     run.registerMeters();
     run.loop.start();
     return run;

@@ -10,7 +10,6 @@ import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.GrpcErrors;
 import io.byssus.proto.definitions.v1.Generation;
-import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.internal.v1.ListStoredDefinitionsRequest;
 import io.byssus.proto.kv.v1.Consistency;
 import io.byssus.proto.kv.v1.GetRequest;
@@ -21,7 +20,6 @@ import io.byssus.runtime.Await;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeSourceSpec;
-import io.byssus.tables.ProbeSender;
 import io.byssus.tables.ServedFlow;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableInput;
@@ -189,16 +187,10 @@ public final class ViewProgress {
     Freshness before = Freshness.read(topics, List.of(source)).get(source);
     boolean stale =
         !before.heldBy().isEmpty() && Clock.systemUTC().millis() - before.asOfMs() > STALE_MILLIS;
-    Optional<Freshness> probed =
-        isUnmeasured(source, before) ? Optional.of(probe(source, before, waits)) : Optional.empty();
-    boolean passed = await(time, () -> !stale && waits.getAsBoolean());
-    if (passed) {
+    if (await(time, () -> !stale && waits.getAsBoolean())) {
       freshness.setAsOfMs(time.earliest());
     }
-    Freshness commits =
-        probed
-            .filter(any -> passed)
-            .orElseGet(() -> Freshness.read(topics, List.of(source)).get(source));
+    Freshness commits = orReported(source, Freshness.read(topics, List.of(source)).get(source));
     if (commits.asOfMs() > 0) {
       freshness
           .setCommitsAsOfMs(commits.asOfMs())
@@ -211,41 +203,29 @@ public final class ViewProgress {
         .build();
   }
 
-  /** Replayers store no freshness while a view sleeps. That of a paused view must age. */
-  private boolean isUnmeasured(ViewSource source, Freshness stored) {
-    return stored.asOfMs() > 0
-        && Clock.systemUTC().millis() - stored.asOfMs() > Freshness.INTERVAL.toMillis() * 3 / 2
-        && hasCommits(source)
-        && isAsleep(source.view());
-  }
-
-  private boolean isAsleep(ViewNames view) {
+  /** Replayers store no freshness while a view sleeps, but they report it. */
+  private Freshness orReported(ViewSource source, Freshness stored) {
+    long ageMs = Clock.systemUTC().millis() - stored.asOfMs();
+    if (ageMs < Freshness.INTERVAL.toMillis() * 3 / 2 || !hasCommits(source)) {
+      return stored;
+    }
+    ViewNames view = source.view();
     var request =
         ListStoredDefinitionsRequest.newBuilder()
             .setKind(ViewSpec.NAME)
             .setName(view.view())
             .setWithStatus(true);
-    return StoredGenerations.page(controlPlane, request.build()).getDefinitionsList().stream()
-        .flatMap(definition -> definition.getGenerationsList().stream())
-        .filter(generation -> generation.getNumber() == view.generation())
-        .flatMap(generation -> generation.getStatusList().stream())
-        .flatMap(status -> status.getPartsList().stream())
-        .anyMatch(part -> part.getState() == PartStatus.State.ASLEEP);
-  }
-
-  /** The freshness that the view has once it has processed its topics. */
-  private Freshness probe(ViewSource source, Freshness stored, BooleanSupplier waits) {
-    long startedMs = Clock.systemUTC().millis();
-    try (var producer = kafka.producer("byssus-freshness", Freshness.INTERVAL, Map.of());
-        var probes = new ProbeSender(List.of(source.topics()), kafka, topics, producer)) {
-      probes.start(source.topics(), new UsedColumns(spec, layout).of(source), true);
-      while (waits.getAsBoolean()
-          && Clock.systemUTC().millis() - startedMs < Freshness.INTERVAL.toMillis()) {
-        if (!probes.poll(POLL_INTERVAL).isEmpty()) {
-          return new Freshness(startedMs, "");
-        }
-      }
-      return new Freshness(stored.asOfMs(), probes.heldBy(source.topics()).orElseThrow());
+    try {
+      return stored.orNewer(
+          StoredGenerations.page(controlPlane, request.build()).getDefinitionsList().stream()
+              .flatMap(definition -> definition.getGenerationsList().stream())
+              .filter(generation -> generation.getNumber() == view.generation())
+              .flatMap(generation -> generation.getStatusList().stream())
+              .flatMap(status -> status.getPartsList().stream())
+              .toList());
+    } catch (ByssusException e) {
+      // The stored time is older, but true.
+      return stored;
     }
   }
 

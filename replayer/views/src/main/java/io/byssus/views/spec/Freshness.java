@@ -3,6 +3,7 @@ package io.byssus.views.spec;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.collect.Maps;
+import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.CaptureJson;
 import java.time.Duration;
@@ -24,6 +25,9 @@ import org.apache.kafka.common.TopicPartition;
 public record Freshness(long asOfMs, String heldBy) {
   /** How often it is measured. */
   public static final Duration INTERVAL = Duration.ofSeconds(2);
+
+  /** The name of the part whose warnings say why a sleeping view's time is overdue. */
+  public static final String HOLD_PART = "freshness";
 
   /** The state before the first measurement. */
   public static final Freshness UNKNOWN = new Freshness(0, "");
@@ -59,6 +63,17 @@ public record Freshness(long asOfMs, String heldBy) {
             .alterConsumerGroupOffsets(source.view().freshness(), Map.of(partition(source), stored))
             .all(),
         "store the freshness of a view");
+  }
+
+  /** This state, or the later one that the parts of the view's status show. */
+  public Freshness orNewer(List<PartStatus> parts) {
+    long reported = parts.stream().mapToLong(PartStatus::getCommitsAsOfMs).max().orElse(0);
+    Optional<String> hold =
+        parts.stream()
+            .filter(part -> part.getPart().equals(HOLD_PART))
+            .flatMap(part -> part.getWarningsList().stream())
+            .findFirst();
+    return new Freshness(Math.max(asOfMs, reported), hold.orElse(reported > asOfMs ? "" : heldBy));
   }
 
   private static TopicPartition partition(ViewSource source) {
