@@ -30,6 +30,7 @@ final class RunEnvironment implements Environment {
   private final IntToLongFunction clock;
   private final BooleanSupplier loading;
   private volatile Topics topics;
+  private volatile boolean closed;
   private volatile boolean keepsRows = true;
   private volatile boolean hasDeadLetterTopic;
   private volatile long polledNanos = System.nanoTime();
@@ -84,6 +85,18 @@ final class RunEnvironment implements Environment {
     if (!hasDeadLetterTopic) {
       topics.create(topic, 1, StreamsSettings.KEPT);
       hasDeadLetterTopic = true;
+    }
+  }
+
+  /** Ends the processing of an application that has not stopped in time. */
+  void close() {
+    closed = true;
+  }
+
+  @Override
+  public void checkOpen() {
+    if (closed) {
+      throw new IllegalStateException("the definition has stopped on this replayer");
     }
   }
 

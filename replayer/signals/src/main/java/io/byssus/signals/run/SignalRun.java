@@ -349,6 +349,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
   public void close() {
     meters.close();
     loop.close();
+    environment.close();
     types.close();
     eraser.close();
     sink.close();

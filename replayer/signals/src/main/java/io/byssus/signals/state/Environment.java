@@ -28,6 +28,11 @@ public interface Environment {
    */
   default void prepareDeadLetters(String topic) {}
 
+  /**
+   * Throws if the run is closed. Kafka Streams would first process all records that it has fetched.
+   */
+  default void checkOpen() {}
+
   /** Makes {@link #forgottenMs} current. Call it before each record; it rarely blocks. */
   void refreshForgotten();
 

@@ -39,6 +39,7 @@ abstract class ReadStep implements Processor<byte[], byte[], byte[], Outgoing> {
   private final String deadLetters;
   private final Collection<String> histories;
   private final EventCounts counts;
+  private final Environment environment;
 
   /** If not, a record's headers are its producer's, and can have any name. */
   private final boolean followsRowStep;
@@ -56,6 +57,7 @@ abstract class ReadStep implements Processor<byte[], byte[], byte[], Outgoing> {
     this.deadLetters = plan.deadLetters();
     this.histories = plan.histories().values();
     this.counts = counts;
+    this.environment = environment;
     this.keepsVersions =
         plan.spec() instanceof AggregateSpec aggregate && aggregate.keepsVersions(source);
     this.readsResults = source.readsResults();
@@ -89,6 +91,7 @@ abstract class ReadStep implements Processor<byte[], byte[], byte[], Outgoing> {
 
   @Override
   public final void process(Record<byte[], byte[]> read) {
+    environment.checkOpen();
     if (followsRowStep && read.headers().lastHeader(RowStep.DUE_TIME) != null) {
       context.forward(read.withValue(Outgoing.dueTime(context.applicationId(), read.value())));
       return;
