@@ -268,8 +268,7 @@ final class DispatcherAssembly implements NodeRuntime.Assembly {
         new AdminService(leader, new NamespaceIds(map::current), sizer, eventTopics);
     TailService tails = new TailService(reads, System::nanoTime);
     DefinitionService definitions =
-        new DefinitionService(
-            leader, context.kafka(), context::clusterName, () -> map.current().format());
+        new DefinitionService(leader, context.kafka(), context::clusterName, map::current);
     List<BindableService> blocking = new ArrayList<>();
     families.forEach(family -> blocking.addAll(family.dispatcherServices(context)));
     blocking.addAll(

@@ -1,5 +1,6 @@
 package io.byssus.dispatcher.definitions;
 
+import io.byssus.clustermap.ClusterImage;
 import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.ReadsTopics;
@@ -112,7 +113,8 @@ final class DefinitionApplier {
 
   /** What became of each document, in the order of the text. */
   List<AppliedDefinition> apply(
-      boolean validateOnly, int clusterFormat, DefaultPartitions partitions) {
+      boolean validateOnly, ClusterImage cluster, DefaultPartitions partitions) {
+    int clusterFormat = cluster.format();
     var graph = new DefinitionGraph(stored.all(""));
     if (clusterFormat >= Formats.DEFAULT_PARTITIONS) {
       definitions.replaceAll(each -> partitions.resolve(each, graph.generations(each.name())));
@@ -169,6 +171,7 @@ final class DefinitionApplier {
         }
       }
       AppliedDefinition.Builder result = applied.get(i).toBuilder().addAllWarnings(warnings);
+      new PlacementCheck(cluster).addTo(result, definition, graph.stored(definition.name()));
       byLine.put(
           definition.line(), result.setDefinition(access.shown(result.getDefinition())).build());
     }

@@ -1,5 +1,6 @@
 package io.byssus.dispatcher.definitions;
 
+import io.byssus.clustermap.ClusterImage;
 import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.yaml.DefinitionKinds;
@@ -41,7 +42,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /** The definitions API. */
@@ -51,7 +51,7 @@ public final class DefinitionService implements BindableService {
   private final StoredDefinitions stored;
   private final KafkaClients kafka;
   private final Supplier<String> clusterName;
-  private final IntSupplier clusterFormat;
+  private final Supplier<ClusterImage> map;
   private final DefinitionEndpoints endpoints = new DefinitionEndpoints();
 
   /** A service that stores nothing itself. */
@@ -59,9 +59,9 @@ public final class DefinitionService implements BindableService {
       LeaderCalls leader,
       KafkaClients kafka,
       Supplier<String> clusterName,
-      IntSupplier clusterFormat) {
+      Supplier<ClusterImage> map) {
     this.kafka = kafka;
-    this.clusterFormat = clusterFormat;
+    this.map = map;
     this.clusterName = clusterName;
     stored = new StoredDefinitions(leader);
   }
@@ -93,11 +93,11 @@ public final class DefinitionService implements BindableService {
   private ApplyDefinitionsResponse applyDefinitions(ApplyDefinitionsRequest request) {
     DefinitionApplier text = new DefinitionApplier(stored, access(), request.getYaml());
     text.refuseUnsafeSettings(clusterName.get());
-    text.refuseNewerSettings(clusterFormat.getAsInt());
+    text.refuseNewerSettings(map.get().format());
     var partitions =
         new DefaultPartitions(() -> DefaultPartitions.hasOneBroker(kafka, clusterName.get()));
     return ApplyDefinitionsResponse.newBuilder()
-        .addAllApplied(text.apply(request.getValidateOnly(), clusterFormat.getAsInt(), partitions))
+        .addAllApplied(text.apply(request.getValidateOnly(), map.get(), partitions))
         .build();
   }
 

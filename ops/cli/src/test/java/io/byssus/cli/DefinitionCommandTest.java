@@ -150,7 +150,7 @@ class DefinitionCommandTest {
     Files.writeString(shop, SHOP.replace("user: byssus", "user: ada") + "---\n" + ORDERS);
     dispatcher.definitions.reconnectingCalls = 3;
     run(0, "apply --dry-run -f " + shop);
-    assertTrue(command.text().contains("shop would reconnect without a rebuild"), command::text);
+    assertTrue(command.text().contains("shop would be changed without a rebuild"), command::text);
     run(4, "apply --wait 1ms -f " + shop);
     assertTrue(command.errors().contains("waits for new connection settings"), command::errors);
     run(0, "apply --wait -f " + shop);

@@ -8,8 +8,8 @@ import java.util.List;
  * @param definition the definition after it; where it was only checked, without a new generation
  * @param change what applying it changed, or would change
  * @param warnings what is allowed, and may surprise: a sentence each
- * @param inPlace whether only connection settings have {@code CHANGED}, so that the current
- *     generation continues; see {@link GenerationDescription#isReconnecting}
+ * @param inPlace whether only connection settings or the placement have {@code CHANGED}, so that
+ *     the current generation continues; see {@link GenerationDescription#isReconnecting}
  */
 public record AppliedDefinition(
     DefinitionDescription definition,

@@ -18,6 +18,7 @@ import io.byssus.proto.definitions.v1.GenerationStatus;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.definitions.v1.PartStatus.Reason;
 import io.byssus.proto.definitions.v1.PartStatus.Role;
+import io.byssus.proto.definitions.v1.PartStatus.State;
 import io.byssus.proto.internal.v1.StoredDefinition;
 import java.util.List;
 
@@ -98,6 +99,22 @@ final class LeaderStatus {
                 Reason.NO_ELIGIBLE_REPLAYER,
                 "no replayer that is up may run it: each lacks one of its placement.labels, or is"
                     + " reserved for a label that it does not select; see 'byssus admin nodes'"));
+      }
+      if (!definition.getPause().getReason().isEmpty()
+          && stored.getState() != GenerationState.REMOVING) {
+        add(
+            generation,
+            failing("pause", Role.NOTICE, Reason.CRASH_SUSPECT, definition.getPause().getReason())
+                .setState(State.PAUSED));
+      }
+      if (stored.getState() == GenerationState.BUILDING) {
+        GenerationPlanner.pausedInput(state, stored)
+            .map(
+                input ->
+                    "%1$s, on which it depends, is paused; the build may wait for 'byssus resume %1$s'"
+                        .formatted(input))
+            .ifPresent(
+                why -> add(generation, failing("input", Role.NOTICE, Reason.AWAITING_INPUT, why)));
       }
       addReports(generation, reports.status(key.kind(), stored.getNumber()));
     }

@@ -162,7 +162,8 @@ final class DefinitionRules {
                             + Integer.toUnsignedString(number)
                             + " of "
                             + key
-                            + " is no longer kept; apply its definition again"));
+                            + " is no longer kept, or was never built; apply its definition"
+                            + " again"));
     if (named.getState() == GenerationState.SERVING) {
       return Changes.NONE;
     }

@@ -12,10 +12,14 @@ import io.byssus.proto.internal.v1.ServeGenerationCommand;
 import io.byssus.proto.internal.v1.SetDefinitionPauseRequest;
 import io.byssus.proto.internal.v1.StoredDefinition;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -136,6 +140,27 @@ public final class GenerationPlanner {
       ControlPlaneState state, Generation generation, GenerationReports reports) {
     return ConnectionRules.due(generation, reports)
         .flatMap(settle -> ConnectionRules.refusal(state, settle));
+  }
+
+  /** A paused definition from which a generation reads, directly or indirectly. */
+  public static Optional<DefinitionKey> pausedInput(
+      ControlPlaneState state, Generation generation) {
+    Set<Integer> seen = new HashSet<>();
+    Deque<GenerationInput> inputs = new ArrayDeque<>(generation.getInputsList());
+    while (!inputs.isEmpty()) {
+      GenerationInput input = inputs.remove();
+      DefinitionKey key = DefinitionKey.of(input);
+      if (state.definitions().get(key).filter(StoredDefinition::hasPause).isPresent()) {
+        return Optional.of(key);
+      }
+      if (seen.add(input.getGeneration())) {
+        state
+            .definitions()
+            .generation(input.getGeneration())
+            .ifPresent(from -> inputs.addAll(from.generation().getInputsList()));
+      }
+    }
+    return Optional.empty();
   }
 
   private static Optional<ControlCommand> when(boolean due, ControlCommand.Builder command) {

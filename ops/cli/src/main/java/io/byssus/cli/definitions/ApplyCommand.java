@@ -143,9 +143,7 @@ public final class ApplyCommand extends Subcommand {
 
   private String sentence(AppliedDefinition applied) {
     if (applied.inPlace()) {
-      return name(applied)
-          + (dryRun ? " would reconnect" : " is changed, and reconnects")
-          + " without a rebuild";
+      return name(applied) + (dryRun ? " would be changed" : " is changed") + " without a rebuild";
     }
     return name(applied)
         + switch (applied.change()) {

@@ -38,6 +38,10 @@ final class DefinitionJson {
     object.put("name", definition.name());
     definition.table().ifPresent(table -> object.put("table", table));
     definition.pause().ifPresent(pause -> object.put("paused_since", pause.since().toString()));
+    definition
+        .pause()
+        .flatMap(DefinitionDescription.Pause::reason)
+        .ifPresent(why -> object.put("pause_reason", why));
     ArrayNode generations = object.putArray("generations");
     definition.generations().forEach(each -> generations.add(generation(each)));
     definition.reads().forEach(each -> put(object.withArrayProperty("reads").addObject(), each));

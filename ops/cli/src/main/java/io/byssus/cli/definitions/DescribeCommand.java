@@ -157,7 +157,10 @@ public final class DescribeCommand extends ClientCommand {
             part.nodeId(),
             state(part),
             TransferProgress.number(part.records()),
-            TransferProgress.number(part.lagRecords()),
+            // Nothing measures the lag during a pause.
+            part.state().equals(State.PAUSED.name()) && !part.running()
+                ? ""
+                : TransferProgress.number(part.lagRecords()),
             part.progress());
       }
     }

@@ -21,6 +21,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -125,7 +126,10 @@ final class PausedDefinitionsTest {
     String replayer = cluster.processes().nodes(NodeRole.REPLAYER).get(0);
     cluster.processes().stop(replayer, Duration.ofMinutes(1));
     cluster.processes().start(replayer);
-    await(() -> assertTrue(states("Sink", "mirror").contains("RUNNING")));
+    await(
+        () ->
+            assertFalse(
+                Collections.disjoint(states("Sink", "mirror"), Set.of("RUNNING", "ASLEEP"))));
     assertEquals(Set.of("PAUSED"), states("ChangeSource", "pausing"));
     assertFalse(isLogRead());
     assertReadersHave(5);

@@ -169,6 +169,11 @@ final class SleepingDefinitionsTest {
           assertEquals(1, gauge(metrics, "byssus_views_running"));
         });
     assertEquals(Set.of("ASLEEP"), states("View pages"));
+    client.definitions().pause("View", "pages");
+    await(() -> assertEquals(Set.of("PAUSED"), states("View pages")));
+    assertTrue(
+        client.views().freshness("pages").get(0).commitsAsOf().orElseThrow().isAfter(asleep));
+    client.definitions().resume("View", "pages");
   }
 
   private void aWebhookIsHandedOver(int port) {
@@ -183,7 +188,8 @@ final class SleepingDefinitionsTest {
   }
 
   private void labelsMoveADefinitionWithoutARebuild() {
-    client.definitions().apply(SIGNAL.formatted("{labels: {team: none}}"));
+    var misspelt = client.definitions().apply(SIGNAL.formatted("{labels: {team: none}}")).get(0);
+    assertTrue(misspelt.warnings().toString().contains("no replayer that is up has the labels"));
     await(
         () ->
             assertEquals(
@@ -201,7 +207,7 @@ final class SleepingDefinitionsTest {
     await(() -> assertEquals(Set.of("ASLEEP"), states("Signal clicks")));
     assertEquals(Set.of("replayer-3"), nodes("Signal clicks"));
     int number = serving("Signal clicks").number();
-    client.definitions().apply(SIGNAL.formatted("{stayAwake: true}"));
+    assertTrue(client.definitions().apply(SIGNAL.formatted("{stayAwake: true}")).get(0).inPlace());
     await(() -> assertEquals(Set.of("replayer-1", "replayer-2"), nodes("Signal clicks")));
     assertEquals(
         number, client.definitions().get("Signal", "clicks").current().orElseThrow().number());

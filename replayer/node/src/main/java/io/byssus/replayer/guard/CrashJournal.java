@@ -72,6 +72,12 @@ final class CrashJournal {
     for (int at = 0; Files.exists(file) && at < FILE_BYTES; at += ENTRY_BYTES) {
       load(bytes().slice(at, ENTRY_BYTES), nowMs);
     }
+    if (!suspects.isEmpty()) {
+      // The suspects explain these crashes, so the others start without strikes.
+      entries.keySet().stream()
+          .filter(number -> !suspects.containsKey(number))
+          .forEach(this::clearStrikes);
+    }
   }
 
   private void load(ByteBuffer fields, long nowMs) {
@@ -98,8 +104,8 @@ final class CrashJournal {
                       ? "its heap was nearly full and this definition allocated the most; give"
                           + " replayers more heap, or make the definition's records or state"
                           + " smaller"
-                      : "this definition's class was running; see the replayer's log, and correct"
-                          + " the class"));
+                      : "this definition's class was running, which may be the cause; see the"
+                          + " replayer's log"));
     }
   }
 

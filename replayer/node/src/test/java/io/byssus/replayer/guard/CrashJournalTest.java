@@ -39,6 +39,16 @@ final class CrashJournalTest {
   }
 
   @Test
+  void aCrashThatASuspectExplainsDoesNotCountForOthers() {
+    restart(0).entry(1).addCalls(1);
+    CrashJournal second = restart(1);
+    second.entry(1).addCalls(1);
+    second.entry(2).addCalls(1);
+    restart(2).entry(2).addCalls(1);
+    assertEquals(Optional.empty(), restart(3).suspicion(2));
+  }
+
+  @Test
   void aRequestedStopIsNoCrash() {
     for (int end = 0; end <= CrashJournal.MAX_STRIKES; end++) {
       CrashJournal journal = restart(end);

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("integration")
+@Tag("slow")
 final class DeleteRetentionTest {
   private static final TableName TABLE = new TableName("shop", "orders");
 
