@@ -19,8 +19,12 @@ final class LocalPlacement {
   private List<Integer> eligible = List.of();
   private Map<Integer, Hosting> placed = Map.of();
 
+  /** The applications with local state, until the first generations are known. */
+  private List<String> withState;
+
   /** {@code reservedFor} is the key of the label that a definition must select. */
-  LocalPlacement(Map<String, String> labels, Optional<String> reservedFor) {
+  LocalPlacement(Map<String, String> labels, Optional<String> reservedFor, List<String> withState) {
+    this.withState = withState;
     this.labels = labels;
     this.reservedFor = reservedFor;
   }
@@ -52,7 +56,14 @@ final class LocalPlacement {
       // The leader continues from this placement when the upgrade is finished.
       placed = new HashMap<>();
       eligible.forEach(number -> placed.put(number, Hosting.PRIMARY));
+    } else if (!withState.isEmpty()) {
+      // The leader returns these generations to this replayer, which spares copying their state.
+      placed = new HashMap<>();
+      generations.stream()
+          .filter(one -> withState.stream().anyMatch(one.generation()::isNamedIn))
+          .forEach(one -> placed.put(one.number(), Hosting.SECONDARY));
     }
+    withState = List.of();
   }
 
   synchronized Hosting hosting(ReadGeneration generation) {

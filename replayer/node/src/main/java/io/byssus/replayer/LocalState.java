@@ -15,20 +15,29 @@ public final class LocalState {
 
   /** The folder that has a folder for each application. */
   public static Path folder(ReplayerContext context) {
-    return context.caches().resolve("streams");
+    return folder(context.caches());
+  }
+
+  private static Path folder(Path caches) {
+    return caches.resolve("streams");
+  }
+
+  /** The names of the applications that have state here. */
+  static List<String> applications(Path caches) throws IOException {
+    if (!Files.isDirectory(folder(caches))) {
+      return List.of();
+    }
+    try (Stream<Path> all = Files.list(folder(caches))) {
+      return all.map(one -> one.getFileName().toString()).toList();
+    }
   }
 
   /** Deletes the state of a generation that does not run here. Its changelogs restore it. */
   static void delete(RunnableGeneration generation, ReplayerContext context) throws IOException {
-    if (!Files.isDirectory(folder(context))) {
-      return;
-    }
-    List<Path> own;
-    try (Stream<Path> all = Files.list(folder(context))) {
-      own = all.filter(one -> generation.isNamedIn(one.getFileName().toString())).toList();
-    }
-    for (Path application : own) {
-      DataDirectory.deleteTree(application);
+    for (String application : applications(context.caches())) {
+      if (generation.isNamedIn(application)) {
+        DataDirectory.deleteTree(folder(context).resolve(application));
+      }
     }
   }
 }

@@ -42,7 +42,9 @@ final class ReplayerAssembly implements NodeRuntime.Assembly {
     node.closeAtStop("listener", node.listen(services));
     ClientHost client =
         node.closeAtStop("client", new ClientHost(node.security().clientDirectory()));
-    var placement = new LocalPlacement(config.labels(), config.reservedFor());
+    var placement =
+        new LocalPlacement(
+            config.labels(), config.reservedFor(), LocalState.applications(config.caches()));
     var guard =
         new ProcessGuard(
             config.caches().resolve("crashes"),

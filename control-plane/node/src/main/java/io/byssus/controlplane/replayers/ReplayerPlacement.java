@@ -34,7 +34,8 @@ final class ReplayerPlacement {
 
   /** Answers a replayer. A new generation is placed at once, because a user may be waiting. */
   synchronized void heartbeat(Heartbeat beat, Supplier<GenerationReports> reports) {
-    if (beat.state().format() < Formats.PLACEMENT) {
+    if (beat.state().format() < Formats.PLACEMENT
+        || beat.request().getDefinitionsRevision() == ReplayerWork.NOT_LISTED) {
       return;
     }
     List<Integer> eligible = beat.request().getEligibleGenerationsList();
@@ -60,10 +61,13 @@ final class ReplayerPlacement {
       }
     }
     List<Replayer> replayers = new ArrayList<>();
+    int up = 0;
     for (Node node : state.image().nodes()) {
       if (node.getRole() == NodeRole.REPLAYER && node.getUp()) {
+        up++;
         term.leases()
             .heartbeat(node, term.nanos())
+            .filter(beat -> beat.getDefinitionsRevision() != ReplayerWork.NOT_LISTED)
             .map(
                 beat ->
                     new Replayer(
@@ -74,7 +78,7 @@ final class ReplayerPlacement {
             .ifPresent(replayers::add);
       }
     }
-    planner.update(generations, replayers, reports.isComplete(), term.nanos());
+    planner.update(generations, replayers, up, reports.isComplete(), term.nanos());
   }
 
   private static Activity activity(

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 /** Advances generations and operations by what replayers and servers report in heartbeats. */
 public final class ReplayerWork implements LeaderTask {
   /** The revision that a replayer reports until it has listed the definitions. */
-  private static final long NOT_LISTED = -1;
+  static final long NOT_LISTED = -1;
 
   private final LeaderTerm term;
   private final Predicate<ControlPlaneState> mayBeClone;

@@ -39,16 +39,16 @@ public final class ReplayerPlanner {
   static final Duration ARRIVAL_INTERVAL = Duration.ofMillis(500);
 
   /** The longest wait for replayers that have not yet reported a generation, or anything. */
-  static final Duration MAX_WAIT = Duration.ofMillis(1_500);
+  static final Duration MAX_WAIT = Duration.ofSeconds(5);
 
   private final SortedMap<Integer, Placed> placed = new TreeMap<>();
   private final Map<String, Host> hosts = new TreeMap<>();
   private Optional<Long> beganNanos = Optional.empty();
 
   /**
-   * A replayer that is up, and has sent a heartbeat to this leader.
+   * A replayer that is up, and has reported the definitions to this leader.
    *
-   * @param placement what it says that it hosts
+   * @param placement what it hosts; after its start, the generations whose state it has
    */
   public record Replayer(
       String nodeId, String instanceId, Set<Integer> eligible, GenerationPlacement placement) {}
@@ -80,18 +80,40 @@ public final class ReplayerPlanner {
 
     Activity activity = Activity.STARTING_OR_FAILING;
 
-    /** False if it has its replayers from an upgrade or an earlier leader, in no order. */
+    /** Whether this leader has added a replayer. */
+    boolean chosen;
+
+    /** Whether the last of {@link #hosts} is the newest. After an upgrade they have no order. */
     boolean spread;
 
     long changedNanos;
     long laggedNanos;
     long unsaturatedNanos;
-    Optional<Long> replacedNanos = Optional.empty();
+
+    /** When this leader gave it its first replayer; empty if it may have older state. */
+    Optional<Long> startedNanos = Optional.empty();
+
+    /** Until this time a new replayer may still be copying the state. */
+    long copyingUntilNanos;
 
     Placed(long nowNanos) {
       changedNanos = nowNanos;
       laggedNanos = nowNanos;
       unsaturatedNanos = nowNanos;
+      copyingUntilNanos = nowNanos;
+    }
+
+    /** Copying the state takes no longer than computing it did. */
+    void startCopying(long nowNanos) {
+      long ageNanos = startedNanos.map(at -> nowNanos - at).orElse(Long.MAX_VALUE);
+      copyingUntilNanos = nowNanos + Math.min(ageNanos, MOVE_INTERVAL.toNanos());
+    }
+
+    /** A replayer that returns with the state goes before those that have replaced it. */
+    void adopt(String nodeId, boolean primary) {
+      spread = chosen;
+      startedNanos = Optional.empty();
+      hosts.add(primary || chosen ? 0 : hosts.size(), nodeId);
     }
   }
 
@@ -99,11 +121,14 @@ public final class ReplayerPlanner {
    * Updates the placement.
    *
    * @param generations all that exist
+   * @param up the number of replayers that are up, including those that are not in {@code
+   *     replayers}
    * @param complete whether every replayer that is up has reported the current definitions
    */
   public void update(
       Map<Integer, Activity> generations,
       Collection<Replayer> replayers,
+      int up,
       boolean complete,
       long nowNanos) {
     beganNanos = beganNanos.or(() -> Optional.of(nowNanos));
@@ -113,13 +138,14 @@ public final class ReplayerPlanner {
             observe(
                 placed.computeIfAbsent(number, any -> new Placed(nowNanos)), activity, nowNanos));
     follow(replayers);
-    if (!complete && !hasPassed(beganNanos.get(), MAX_WAIT, nowNanos)) {
+    if (replayers.size() < up && !hasPassed(beganNanos.get(), MAX_WAIT, nowNanos)) {
       return;
     }
     placed.forEach(
         (number, generation) -> {
           if (complete
               || !generation.hosts.isEmpty()
+              || eligible(number).count() == up
               || hasPassed(generation.changedNanos, MAX_WAIT, nowNanos)) {
             resize(number, generation, nowNanos);
           }
@@ -163,17 +189,19 @@ public final class ReplayerPlanner {
 
   private void adopt(Replayer replayer) {
     for (int number : replayer.placement().getPrimaryList()) {
-      Optional.ofNullable(placed.get(number)).ifPresent(one -> one.hosts.add(0, replayer.nodeId()));
+      Optional.ofNullable(placed.get(number)).ifPresent(one -> one.adopt(replayer.nodeId(), true));
     }
     for (int number : replayer.placement().getSecondaryList()) {
-      Optional.ofNullable(placed.get(number)).ifPresent(one -> one.hosts.add(replayer.nodeId()));
+      Optional.ofNullable(placed.get(number)).ifPresent(one -> one.adopt(replayer.nodeId(), false));
     }
   }
 
   private void resize(int number, Placed generation, long nowNanos) {
-    boolean isNew = generation.hosts.isEmpty();
+    if (generation.hosts.isEmpty() && !generation.chosen) {
+      generation.startedNanos = Optional.of(nowNanos);
+    }
     while (generation.hosts.size() < HOSTS && add(number, generation, nowNanos)) {
-      generation.replacedNanos = isNew ? Optional.empty() : Optional.of(nowNanos);
+      generation.startCopying(nowNanos);
     }
     if (hasPassed(generation.unsaturatedNanos, SPREAD_AFTER, nowNanos)
         && hasPassed(generation.changedNanos, SPREAD_AFTER, nowNanos)) {
@@ -185,17 +213,14 @@ public final class ReplayerPlanner {
       // The newest replayer is the most likely to lack the state.
       String newest = generation.hosts.get(generation.hosts.size() - 1);
       remove(generation.spread ? newest : busiest(generation), generation, nowNanos);
-      generation.replacedNanos = Optional.of(nowNanos);
+      generation.startCopying(nowNanos);
     }
   }
 
   private void balance(int number, Placed generation, long nowNanos) {
     if (generation.activity != Activity.KEEPING_UP
         || generation.hosts.size() != HOSTS
-        || generation
-            .replacedNanos
-            .filter(at -> !hasPassed(at, MOVE_INTERVAL, nowNanos))
-            .isPresent()) {
+        || nowNanos - generation.copyingUntilNanos < 0) {
       return;
     }
     String from = busiest(generation);
@@ -215,7 +240,7 @@ public final class ReplayerPlanner {
               add(number, generation, nowNanos);
               remove(from, generation, nowNanos);
               hosts.get(to).arrivedNanos = Optional.of(nowNanos);
-              generation.replacedNanos = Optional.of(nowNanos);
+              generation.startCopying(nowNanos);
             });
   }
 
@@ -224,6 +249,7 @@ public final class ReplayerPlanner {
     chosen.ifPresent(
         id -> {
           generation.hosts.add(id);
+          generation.chosen = true;
           generation.changedNanos = nowNanos;
           count(id, generation, 1);
         });

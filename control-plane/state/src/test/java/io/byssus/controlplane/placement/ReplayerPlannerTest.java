@@ -48,7 +48,7 @@ final class ReplayerPlannerTest {
                         followed.getOrDefault(
                             one.getKey(), GenerationPlacement.getDefaultInstance())))
             .toList();
-    planner.update(generations, up, true, now);
+    planner.update(generations, up, up.size(), true, now);
     replayers
         .keySet()
         .forEach(id -> followed.put(id, planner.placement(id, "instance").orElseThrow()));
@@ -84,6 +84,7 @@ final class ReplayerPlannerTest {
     IntStream.range(0, 60).forEach(number -> generations.put(number, Activity.STARTING_OR_FAILING));
     step();
     generations.replaceAll((number, any) -> Activity.KEEPING_UP);
+    now += Duration.ofHours(1).toNanos();
     addReplayers(6);
     run(Duration.ofMinutes(1));
     generations
@@ -112,6 +113,33 @@ final class ReplayerPlannerTest {
     run(ReplayerPlanner.SHRINK_AFTER.plus(STEP));
     assertEquals(3, hosts(1).size());
     run(ReplayerPlanner.SHRINK_AFTER.multipliedBy(5));
+    assertEquals(first, hosts(1));
+  }
+
+  @Test
+  void newGenerationsDoNotStayOnTheReplayersThatWereQuickest() {
+    addReplayers(1);
+    IntStream.range(0, 60).forEach(number -> generations.put(number, Activity.KEEPING_UP));
+    step();
+    addReplayers(2);
+    step();
+    addReplayers(6);
+    run(Duration.ofSeconds(30));
+    replayers.keySet().forEach(id -> assertTrue(load(id) <= 23, id + " has " + load(id)));
+  }
+
+  @Test
+  void aGenerationReturnsToARestartedReplayerThatHasItsState() {
+    addReplayers(3);
+    generations.put(1, Activity.KEEPING_UP);
+    step();
+    Set<String> first = hosts(1);
+    replayers.remove("r0");
+    step();
+    assertEquals(Set.of("r1", "r2"), hosts(1));
+    addReplayers(3);
+    followed.put("r0", GenerationPlacement.newBuilder().addSecondary(1).build());
+    run(ReplayerPlanner.SHRINK_AFTER.multipliedBy(2));
     assertEquals(first, hosts(1));
   }
 

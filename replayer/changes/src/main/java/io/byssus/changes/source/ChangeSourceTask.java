@@ -53,6 +53,7 @@ public final class ChangeSourceTask extends SourceTask {
   /** In the offset of an earlier release's task that had not yet ended its first snapshot. */
   private static final String OWED_ENDS = "byssus_owed_ends";
 
+  private final IdlePolls idle = new IdlePolls();
   private final LatePositions positions = new LatePositions();
   private Map<String, String> config;
   private CaptureStatus status;
@@ -227,7 +228,7 @@ public final class ChangeSourceTask extends SourceTask {
     }
     List<SourceRecord> captured;
     try {
-      captured = changes.poll();
+      captured = idle.poll(changes);
     } catch (RetriableException e) {
       throw e;
     } catch (KafkaException | DebeziumException e) {
@@ -248,6 +249,7 @@ public final class ChangeSourceTask extends SourceTask {
       arrived.forEach(probe -> probe.tables().forEach(one -> due.order().prefer(one.name())));
       responder.poll(arrived, taken).forEach(one -> out.respond(one, at(position), records));
       guard.save(out, records);
+      idle.update(records, arrived, progress.isLoading() || snapshots.isWaiting());
     }
     withheld.save(records);
     TopicRecords.extend(stream, missed.fields(progress.fields()), records);
