@@ -118,9 +118,9 @@ final class LostOffsetsTest {
             .map(GroupListing::groupId)
             .filter(LostOffsetsTest::isOfViewOrSink)
             .toList();
-    // Only the view with atomicity: row has a group of indexers.
+    // Only the view with atomicity: row has indexers, and the one without joins has no pagers.
     assertEquals(
-        3L * VIEWS.size() + 2,
+        3L * VIEWS.size() + 1,
         groups.stream().filter(group -> !group.endsWith(".freshness")).count(),
         groups::toString);
     ViewsRun.await(
