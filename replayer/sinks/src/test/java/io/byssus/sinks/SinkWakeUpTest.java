@@ -77,9 +77,9 @@ final class SinkWakeUpTest {
       // The group is ready, so this loop receives its partitions in a poll of several hours.
       try (var second = loop(kafka, mirror)) {
         second.start();
+        await().atMost(Duration.ofMinutes(1)).until(second.feed()::ready);
         orders.put(1, 2, 3, 4, 5, 6, 7, 8);
         await().atMost(Duration.ofMinutes(1)).until(() -> mirror.rows(ORDERS).size() == 8);
-        assertTrue(second.feed().ready());
       }
       assertTrue(
           Thread.getAllStackTraces().keySet().stream()

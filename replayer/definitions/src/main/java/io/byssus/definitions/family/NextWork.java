@@ -4,7 +4,7 @@ package io.byssus.definitions.family;
  * When a generation has work that no record announces, such as a timer.
  *
  * @param dueMs there is none before this time, in milliseconds since 1970 UTC
- * @param complete false if another replayer has some of the generation's timers
+ * @param complete false if another replayer has some of the generation's timers, or its status
  */
 public record NextWork(long dueMs, boolean complete) {
   /** Only records bring work. */
@@ -16,6 +16,11 @@ public record NextWork(long dueMs, boolean complete) {
   /** {@link #NOW} or {@link #NONE}. */
   public static NextWork nowIf(boolean busy) {
     return busy ? NOW : NONE;
+  }
+
+  /** {@link #NONE}, or the same without {@link #complete} if this replayer lacks the status. */
+  public static NextWork elsewhereIf(boolean unknownHere) {
+    return new NextWork(Long.MAX_VALUE, !unknownHere);
   }
 
   /** The next work of two parts of a generation. */

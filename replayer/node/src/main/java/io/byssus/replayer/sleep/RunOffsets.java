@@ -114,6 +114,10 @@ final class RunOffsets implements IdleCheck.Run {
 
   @Override
   public NextWork nextWork() {
-    return withTopics(run::nextWork);
+    // Without partitions a run may report no part, and its record would show it as stopped.
+    boolean hasStatus =
+        run.report().getPartsList().stream()
+            .anyMatch(part -> part.getRole() != PartStatus.Role.NOTICE);
+    return withTopics(run::nextWork).and(NextWork.elsewhereIf(!hasStatus));
   }
 }

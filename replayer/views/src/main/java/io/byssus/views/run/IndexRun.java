@@ -1,6 +1,7 @@
 package io.byssus.views.run;
 
 import io.byssus.clustermap.Threads;
+import io.byssus.definitions.family.NextWork;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.definitions.v1.PartStatus.Role;
@@ -54,10 +55,17 @@ final class IndexRun implements AutoCloseable {
             .start();
   }
 
-  private void countOmitted() {
+  private synchronized void countOmitted() {
     if (!sink.parts().isEmpty()) {
       warnings = plan.warnings(store);
     }
+  }
+
+  /** Counts the omitted documents once more, because the status stays as it is during a sleep. */
+  NextWork prepareSleep() {
+    boolean reports = !sink.parts().isEmpty();
+    countOmitted();
+    return NextWork.elsewhereIf(!reports);
   }
 
   /** Whether the documents of the first load are indexed. */

@@ -196,7 +196,10 @@ public final class ViewRun implements GenerationRun {
 
   @Override
   public NextWork nextWork(Topics opened) {
-    return tasks.map(running -> running.nextWork(opened)).orElse(NextWork.NOW);
+    return tasks
+        .map(running -> running.nextWork(opened))
+        .orElse(NextWork.NOW)
+        .and(indexes.map(IndexRun::prepareSleep).orElse(NextWork.NONE));
   }
 
   @Override
