@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
  */
 final class HostedGeneration {
   private static final Logger log = LoggerFactory.getLogger(HostedGeneration.class);
-  private static final Duration FIRST_PAUSE = Duration.ofMillis(500);
-  private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
+  private static final Duration MIN_BACKOFF = Duration.ofMillis(500);
+  private static final Duration MAX_BACKOFF = Duration.ofMinutes(1);
 
   /** How long the local state is kept after a move, in case the generation returns. */
   private static final Duration STATE_RETENTION = Duration.ofMinutes(30);
@@ -39,7 +39,7 @@ final class HostedGeneration {
   private final Surroundings surroundings;
   private final GenerationSleep sleep;
   private final GenerationGuard guard;
-  private final Backoff pauses = new Backoff(FIRST_PAUSE, LONGEST_PAUSE);
+  private final Backoff pauses = new Backoff(MIN_BACKOFF, MAX_BACKOFF);
   private final GenerationReporter reporter;
   private final int connectionRevision;
   private ReadGeneration read;
@@ -132,7 +132,7 @@ final class HostedGeneration {
     for (long left = end - System.nanoTime(); !over() && left > 0; left = end - System.nanoTime()) {
       step();
       // Ended by the end of a step, or by the pause after one that failed.
-      TimeUnit.NANOSECONDS.timedWait(this, over() ? 0 : Math.min(left, FIRST_PAUSE.toNanos()));
+      TimeUnit.NANOSECONDS.timedWait(this, over() ? 0 : Math.min(left, MIN_BACKOFF.toNanos()));
     }
     return over();
   }
@@ -235,7 +235,7 @@ final class HostedGeneration {
       if (failed.isPresent()) {
         notBefore =
             System.nanoTime()
-                + (failed.get().awaitsTakeOver() ? LONGEST_PAUSE.toNanos() : pauses.nextNanos());
+                + (failed.get().awaitsTakeOver() ? MAX_BACKOFF.toNanos() : pauses.nextNanos());
       }
     }
   }

@@ -23,7 +23,7 @@ import java.util.function.BiConsumer;
 /** A table's rows in a namespace. A namespace that does not exist yet is empty. */
 final class NamespaceMirror implements TargetCopy {
   private static final int FIRST_KEYS = 16;
-  private static final int MOST_KEYS = 512;
+  private static final int MAX_KEYS = 512;
   private static final long USUAL_BYTES = 2L << 20;
 
   private final Namespace namespace;
@@ -64,7 +64,7 @@ final class NamespaceMirror implements TargetCopy {
         keysAtATime =
             bytes > USUAL_BYTES
                 ? Math.max(1, keysAtATime / 2)
-                : Math.min(MOST_KEYS, keysAtATime * 2);
+                : Math.min(MAX_KEYS, keysAtATime * 2);
       }
     } catch (NamespaceNotFoundException e) {
       // The sink creates the namespace with its first write.
@@ -79,7 +79,7 @@ final class NamespaceMirror implements TargetCopy {
     }
     List<RowKey> keys = new ArrayList<>();
     try {
-      while (keys.size() < MOST_KEYS && scan.hasNext()) {
+      while (keys.size() < MAX_KEYS && scan.hasNext()) {
         keys.add(key(scan.next()));
       }
     } catch (NamespaceNotFoundException e) {

@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * Writes each table to an OpenSearch index.
  *
  * @param url where it listens
- * @param user who logs in; empty: nobody does
+ * @param user the login name, or empty for no authentication
  * @param passwordFile a file with the password, in the replayers' folder for secrets
  * @param certificateFile a file with the certificate of who signed the server's, in the same
  *     folder; empty: one that Java trusts did
