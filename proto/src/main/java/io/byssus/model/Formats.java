@@ -63,6 +63,11 @@ public final class Formats {
   /** The first format in which definitions are placed on some replayers, and sleep. */
   public static final int PLACEMENT = 5;
 
+  /**
+   * The first format whose readers of cuts apply the logged values of a row that was read again.
+   */
+  public static final int LOGGED_ROWS = 5;
+
   /** The highest format that this release reads, and writes once the cluster has reached it. */
   public static final int HIGHEST = 5;
 

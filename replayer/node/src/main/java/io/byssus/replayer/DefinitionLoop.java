@@ -192,6 +192,7 @@ final class DefinitionLoop implements AutoCloseable {
     return new ReplayerContext(
         clusterName,
         () -> new Ownership(Lineage.of(parts.map().get()), clusterName, listing.entries()),
+        () -> parts.map().get().format(),
         parts.config().kafka(),
         client,
         connector ->

@@ -1,7 +1,11 @@
 package io.byssus.sinks;
 
+import io.byssus.tables.ColumnUse;
+import io.byssus.tables.LoggedRow;
+import io.byssus.tables.TableName;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
@@ -9,10 +13,23 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 final class BatchCarrier {
   private final SinkTarget target;
   private final DeadLetters deadLetters;
+  private final Map<TableName, ColumnUse> atCuts;
 
   BatchCarrier(SinkTarget target, DeadLetters deadLetters) {
+    this(target, deadLetters, Map.of());
+  }
+
+  /** {@code atCuts} has the tables that are read up to cuts, and their used columns. */
+  BatchCarrier(SinkTarget target, DeadLetters deadLetters, Map<TableName, ColumnUse> atCuts) {
     this.target = target;
     this.deadLetters = deadLetters;
+    this.atCuts = Map.copyOf(atCuts);
+  }
+
+  /** Reads the records of a partition. */
+  PartitionBatch read(TablePartition from, List<ConsumerRecord<byte[], byte[]>> records) {
+    ColumnUse use = atCuts.get(from.table());
+    return PartitionBatch.of(records, value -> use == null ? value : LoggedRow.overlay(value, use));
   }
 
   /** How many batches of a partition may be carried at a time. */

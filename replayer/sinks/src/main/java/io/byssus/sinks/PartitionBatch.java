@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /**
@@ -38,6 +39,12 @@ record PartitionBatch(List<Step> steps, boolean endsSnapshot) {
    *     be passed over
    */
   static PartitionBatch of(List<ConsumerRecord<byte[], byte[]>> records) {
+    return of(records, UnaryOperator.identity());
+  }
+
+  /** As {@link #of(List)}, with a function that replaces the value of each record. */
+  static PartitionBatch of(
+      List<ConsumerRecord<byte[], byte[]>> records, UnaryOperator<byte[]> values) {
     List<Step> steps = new ArrayList<>();
     Map<RowKey, RowChange> rows = new LinkedHashMap<>();
     List<RowChange> earlier = new ArrayList<>();
@@ -45,7 +52,7 @@ record PartitionBatch(List<Step> steps, boolean endsSnapshot) {
     for (ConsumerRecord<byte[], byte[]> record : records) {
       TableRecord read;
       try {
-        read = TableRecordReader.read(record.key(), record.value());
+        read = TableRecordReader.read(record.key(), values.apply(record.value()));
       } catch (IllegalArgumentException e) {
         if (ControlRecords.isKey(record.key())) {
           throw e;

@@ -7,6 +7,8 @@ import io.byssus.runtime.PollInterval;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.sinks.tracking.MissedDeletions;
 import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.ColumnUse;
+import io.byssus.tables.LoggedRow;
 import io.byssus.tables.TableName;
 import java.time.Clock;
 import java.time.Duration;
@@ -97,13 +99,16 @@ public final class SinkFeed {
     this.leases = new GroupLeases(kafka, group, clock);
   }
 
-  /** Creates a feed that applies no record of an assigned partition before its limit is raised. */
+  /**
+   * Creates a feed for a reader of cuts. It applies no record of an assigned partition before its
+   * limit is raised, and applies {@linkplain LoggedRow#overlay logged values}.
+   */
   public static SinkFeed limited(
       KafkaClients kafka,
       String group,
       OffsetBackup backup,
       ChangeTopics topics,
-      Set<TableName> tables,
+      Map<TableName, ColumnUse> tables,
       SinkTarget target,
       DeadLetterTopic deadLetters) {
     var feed =
@@ -111,8 +116,8 @@ public final class SinkFeed {
             kafka,
             group,
             backup,
-            SinkTopics.of(topics, tables),
-            new BatchCarrier(target, deadLetters),
+            SinkTopics.of(topics, tables.keySet()),
+            new BatchCarrier(target, deadLetters, tables),
             Clock.systemUTC());
     feed.firstLimit = 0;
     return feed;

@@ -157,7 +157,7 @@ final class SinkPartition {
     boolean endsSnapshot = false;
     CompletableFuture<Void> result;
     try {
-      PartitionBatch asked = PartitionBatch.of(batch);
+      PartitionBatch asked = carrier.read(table, batch);
       endsSnapshot = asked.endsSnapshot();
       result =
           asked.removes()

@@ -1,12 +1,14 @@
 package io.byssus.definitions.family;
 
 import io.byssus.client.ByssusClient;
+import io.byssus.model.Formats;
 import io.byssus.proto.definitions.v1.PartStatus.Reason;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -15,6 +17,7 @@ import java.util.function.UnaryOperator;
  *
  * @param clusterName the first part of every topic's name
  * @param ownership which outside objects the cluster may change now
+ * @param format the cluster's format as this replayer last received it; does not block
  * @param kafka how to reach Kafka
  * @param client a client of the cluster
  * @param connectorStatus what is known of a connector of {@link GenerationRun#connectors}, by name
@@ -30,6 +33,7 @@ import java.util.function.UnaryOperator;
 public record ReplayerContext(
     String clusterName,
     Supplier<Ownership> ownership,
+    IntSupplier format,
     KafkaClients kafka,
     ByssusClient client,
     Function<String, ConnectorStatus> connectorStatus,
@@ -40,7 +44,7 @@ public record ReplayerContext(
     Optional<Path> history,
     Runnable reportChanged,
     Plugins classes) {
-  /** A context without users' classes. */
+  /** A context without users' classes, in a cluster of the highest format. */
   public ReplayerContext(
       String clusterName,
       Supplier<Ownership> ownership,
@@ -56,6 +60,7 @@ public record ReplayerContext(
     this(
         clusterName,
         ownership,
+        () -> Formats.HIGHEST,
         kafka,
         client,
         connectorStatus,

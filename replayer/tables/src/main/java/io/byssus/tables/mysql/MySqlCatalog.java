@@ -5,13 +5,13 @@ import io.byssus.tables.origin.Collation;
 import io.byssus.tables.origin.Column;
 import io.byssus.tables.origin.ColumnType;
 import io.byssus.tables.origin.ColumnType.Kind;
+import io.byssus.tables.origin.Reread;
 import io.byssus.tables.origin.SqlCatalog;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -68,11 +68,11 @@ final class MySqlCatalog extends SqlCatalog {
   }
 
   @Override
-  protected Optional<String> rereadCause(String database, String table) throws SQLException {
+  protected List<Reread> rereads(String database, String table) throws SQLException {
     String name = "`" + database.replace("`", "``") + "`.`" + table.replace("`", "``") + "`";
-    return Optional.of(select("SHOW CREATE TABLE " + name).get(0).get(1))
-        .filter(CASCADE.asPredicate())
-        .map(any -> "has a foreign key with an ON DELETE action");
+    return CASCADE.matcher(select("SHOW CREATE TABLE " + name).get(0).get(1)).find()
+        ? List.of(Reread.CASCADE)
+        : List.of();
   }
 
   @Override

@@ -51,9 +51,8 @@ public abstract class SqlCatalog implements Catalog {
   /** Converts a result row of the query for columns. NULL is an empty text. */
   protected abstract Column column(List<String> row) throws SQLException;
 
-  /** Queries {@link Table#rereadCause} for an existing table. */
-  protected abstract Optional<String> rereadCause(String database, String table)
-      throws SQLException;
+  /** Queries {@link Table#rereads} for an existing table. */
+  protected abstract List<Reread> rereads(String database, String table) throws SQLException;
 
   /** Executes a request, and reports its failure as {@link Catalog} specifies. */
   public static <T> T call(Request<T> request) throws IOException {
@@ -94,7 +93,7 @@ public abstract class SqlCatalog implements Catalog {
         unique.values().stream().map(Set::copyOf).toList(),
         List.copyOf(foreign.values()),
         Optional.empty(),
-        columns.isEmpty() ? Optional.empty() : rereadCause(database, table));
+        columns.isEmpty() ? List.of() : rereads(database, table));
   }
 
   /** Runs a query. NULL is an empty text. */

@@ -1,6 +1,8 @@
 package io.byssus.tables.origin;
 
 import io.byssus.expressions.ValueShape;
+import io.byssus.model.Formats;
+import io.byssus.tables.ColumnUse;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,8 +18,7 @@ import java.util.function.Predicate;
  * @param primaryKey its columns in order; empty if there is no primary key
  * @param uniqueKeys the columns of each unique key, including the primary key
  * @param fields of a schemaless table: returns an undeclared field, unless it is not captured
- * @param rereadCause why ordinary writes can make capture read rows again, such as "has a generated
- *     column"
+ * @param rereads why ordinary writes can make capture read rows again
  */
 public record Table(
     Map<String, Column> columns,
@@ -25,7 +26,7 @@ public record Table(
     List<Set<String>> uniqueKeys,
     List<ForeignKey> foreignKeys,
     Optional<Function<String, Optional<Column>>> fields,
-    Optional<String> rereadCause) {
+    List<Reread> rereads) {
   /** A table that does not exist or is not captured. */
   public static final Table ABSENT = new Table(Map.of(), List.of(), List.of(), List.of());
 
@@ -43,7 +44,7 @@ public record Table(
       List<String> primaryKey,
       List<Set<String>> uniqueKeys,
       List<ForeignKey> foreignKeys) {
-    this(columns, primaryKey, uniqueKeys, foreignKeys, Optional.empty(), Optional.empty());
+    this(columns, primaryKey, uniqueKeys, foreignKeys, Optional.empty(), List.of());
   }
 
   /** Returns a table that declares only its key. */
@@ -56,7 +57,7 @@ public record Table(
         List.of(Set.copyOf(columns.keySet())),
         List.of(),
         Optional.of(name -> Optional.of(new Column(name, ColumnType.JSON, Collation.EXACT))),
-        Optional.empty());
+        List.of());
   }
 
   /** Returns the table as a change source captures it that leaves out and masks these columns. */
@@ -73,7 +74,21 @@ public record Table(
       captured.apply(name).ifPresent(column -> kept.put(name, column));
     }
     return new Table(
-        kept, primaryKey, uniqueKeys, foreignKeys, fields.map(all -> captured), rereadCause);
+        kept,
+        primaryKey,
+        uniqueKeys,
+        foreignKeys,
+        fields.map(all -> captured),
+        rereads.stream().filter(reread -> reread.applies(leftOut, masked)).toList());
+  }
+
+  /**
+   * Returns why ordinary writes can hold a reader of whole transactions, such as "has a foreign key
+   * with an ON DELETE action". Before {@link Formats#LOGGED_ROWS}, pass {@link
+   * ColumnUse#WHOLE_ROWS}, because any row that is read again then holds every reader.
+   */
+  public Optional<String> rereadCause(ColumnUse use) {
+    return rereads.stream().flatMap(reread -> reread.cause(use).stream()).findFirst();
   }
 
   /** Whether rows can have undeclared fields. */

@@ -5,14 +5,25 @@ import io.byssus.tables.origin.Collation;
 import io.byssus.tables.origin.Column;
 import io.byssus.tables.origin.ColumnType;
 import io.byssus.tables.origin.ColumnType.Kind;
+import io.byssus.tables.origin.Reread;
 import io.byssus.tables.origin.SqlCatalog;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The catalog of PostgreSQL. A domain is treated as its base type. */
 final class PostgresCatalog extends SqlCatalog {
+  private static final Logger log = LoggerFactory.getLogger(PostgresCatalog.class);
+
+  /** PostgreSQL moves the largest values out of a row until it has about four times this size. */
+  private static final int LARGE_BYTES = 500;
+
   private static final String TABLE =
       """
       (SELECT c.oid FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
@@ -65,18 +76,46 @@ final class PostgresCatalog extends SqlCatalog {
       """
           .formatted(TABLE);
 
-  /** It uses statistics, because the size of a file can only be read under a lock. */
-  private static final String REREAD_CAUSES =
+  /**
+   * The generated columns that the WAL omits. Version 18 can publish stored ones, and capture's own
+   * publication, whose name is empty here, always does.
+   */
+  private static final String UNLOGGED_GENERATED =
       """
-      WITH root (oid) AS (SELECT %s)
-      SELECT 'has a generated column' FROM pg_attribute, root
-      WHERE attrelid = root.oid AND attgenerated <> '' AND NOT attisdropped
-      UNION ALL SELECT 'has TOASTed values without REPLICA IDENTITY FULL' FROM pg_class c
-      WHERE c.oid IN (SELECT oid FROM root UNION SELECT inhrelid FROM pg_inherits, root WHERE inhparent = root.oid)
-        AND relreplident <> 'f' AND EXISTS (SELECT FROM pg_class t WHERE t.oid = c.reltoastrelid
-          AND (t.relpages > 0 OR pg_stat_get_tuples_inserted(t.oid) > 0))
+      SELECT attname FROM pg_attribute CROSS JOIN (SELECT ?::text AS name) AS own
+        LEFT JOIN pg_publication p ON pubname = own.name
+        LEFT JOIN pg_publication_rel ON prpubid = p.oid AND prrelid = attrelid
+      WHERE attrelid = %s AND attgenerated <> '' AND NOT attisdropped
+        AND NOT (attgenerated = 's' AND current_setting('server_version_num')::int >= 180000
+          AND coalesce(attnum = ANY (prattrs), to_jsonb(p) ->> 'pubgencols' = 's', own.name = ''))
+      ORDER BY attnum
       """
           .formatted(TABLE);
+
+  /**
+   * If the WAL can omit TOASTed values of the table: its columns of variable length, each with its
+   * SQL name and whether its type is meant for long values. The query uses statistics, because the
+   * size of a file can only be read under a lock.
+   */
+  private static final String TOASTABLE =
+      """
+      WITH root (oid) AS (SELECT %s)
+      SELECT attname, quote_ident(attname), root.oid::regclass,
+          attstorage <> 'm' AND (atttypid NOT IN ('varchar'::regtype, 'bpchar'::regtype)
+            OR atttypmod NOT BETWEEN 0 AND %d)
+        FROM root JOIN pg_attribute ON attrelid = root.oid
+      WHERE attnum > 0 AND NOT attisdropped AND attstorage <> 'p' AND attgenerated <> 'v'
+        AND EXISTS (SELECT FROM pg_class c JOIN pg_class t ON t.oid = c.reltoastrelid
+          WHERE c.oid IN (SELECT root.oid UNION SELECT inhrelid FROM pg_inherits WHERE inhparent = root.oid)
+            AND c.relreplident <> 'f' AND (t.relpages > 0 OR pg_stat_get_tuples_inserted(t.oid) > 0))
+      ORDER BY attnum
+      """
+          .formatted(TABLE, LARGE_BYTES);
+
+  /** The stored size of a value is known without reading the value. */
+  private static final String SAMPLE = "SELECT %s FROM (SELECT %s FROM %s LIMIT 1000) AS sample";
+
+  private static final String SAMPLE_TIMEOUT = "SELECT set_config('statement_timeout', ?, false)";
 
   /** A type modifier counts the header of a variable-length value. */
   private static final int MODIFIER_OFFSET = 4;
@@ -86,13 +125,51 @@ final class PostgresCatalog extends SqlCatalog {
 
   private static final int MAX_SCALE = 1_000;
 
-  PostgresCatalog(Connection connection) {
+  private final Optional<String> publication;
+
+  /** {@code publication} is empty if capture maintains its own. */
+  PostgresCatalog(Connection connection, Optional<String> publication) {
     super(connection, COLUMNS, UNIQUE_KEYS, FOREIGN_KEYS);
+    this.publication = publication;
   }
 
   @Override
-  protected Optional<String> rereadCause(String schema, String table) throws SQLException {
-    return select(REREAD_CAUSES, schema, table).stream().findFirst().map(row -> row.get(0));
+  protected List<Reread> rereads(String schema, String table) throws SQLException {
+    List<Reread> rereads = new ArrayList<>();
+    select(UNLOGGED_GENERATED, publication.orElse(""), schema, table)
+        .forEach(row -> rereads.add(new Reread(Reread.Kind.GENERATED, row.get(0))));
+    List<List<String>> toastable = select(TOASTABLE, schema, table);
+    List<List<String>> sampled = toastable.isEmpty() ? List.of() : withLargeValues(toastable);
+    // The catalog does not show which columns are TOASTed. Without a sample, their types decide.
+    toastable.stream()
+        .filter(row -> sampled.isEmpty() ? row.get(3).equals("t") : sampled.contains(row))
+        .forEach(row -> rereads.add(new Reread(Reread.Kind.TOASTED, row.get(0))));
+    return rereads;
+  }
+
+  /**
+   * Returns the results of {@link #TOASTABLE} that have a large value in the table's first rows.
+   */
+  private List<List<String>> withLargeValues(List<List<String>> columns) throws SQLException {
+    List<String> names = columns.stream().map(row -> row.get(1)).toList();
+    String sizes =
+        names.stream()
+            .map(name -> "max(pg_column_size(%s)) > %d".formatted(name, LARGE_BYTES))
+            .collect(Collectors.joining(", "));
+    select(SAMPLE_TIMEOUT, "250ms");
+    try {
+      List<String> large =
+          select(SAMPLE.formatted(sizes, String.join(", ", names), columns.get(0).get(2))).get(0);
+      return IntStream.range(0, columns.size())
+          .filter(i -> large.get(i).equals("t"))
+          .mapToObj(columns::get)
+          .toList();
+    } catch (SQLException e) {
+      log.debug("Failed to sample table {}", columns.get(0).get(2), e);
+      return List.of();
+    } finally {
+      select(SAMPLE_TIMEOUT, "0");
+    }
   }
 
   @Override

@@ -111,7 +111,7 @@ public record PostgresOrigin(
 
   @Override
   public Catalog catalog(UnaryOperator<String> secrets) throws IOException {
-    return new PostgresCatalog(SqlCatalog.call(() -> connect(secrets)));
+    return new PostgresCatalog(SqlCatalog.call(() -> connect(secrets)), publication);
   }
 
   @Override

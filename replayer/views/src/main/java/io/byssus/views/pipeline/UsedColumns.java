@@ -28,6 +28,11 @@ public final class UsedColumns {
         spec.document().isEmpty() ? RowExpression.ROW : spec.document(), spec.root(), spec.joins());
   }
 
+  /** The use of one of the view's tables. */
+  public ColumnUse of(ViewTable table) {
+    return tables.get(table);
+  }
+
   /** The use of each table of a source. */
   public Map<TableName, ColumnUse> of(ViewSource source) {
     return tables.keySet().stream()

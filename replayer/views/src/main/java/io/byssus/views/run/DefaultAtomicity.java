@@ -3,9 +3,12 @@ package io.byssus.views.run;
 import io.byssus.client.NamespaceNotFoundException;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.yaml.Definitions;
+import io.byssus.model.Formats;
+import io.byssus.tables.ColumnUse;
 import io.byssus.tables.SourceDatabases;
 import io.byssus.tables.ViewNames;
 import io.byssus.tables.origin.Table;
+import io.byssus.views.pipeline.UsedColumns;
 import io.byssus.views.pipeline.ViewLayout;
 import io.byssus.views.spec.Atomicity;
 import io.byssus.views.spec.ViewSpec;
@@ -41,7 +44,10 @@ record DefaultAtomicity(ViewSpec spec, SourceDatabases databases) {
 
   /** Adds the choice to a layout. {@code tables} lacks those of a database that did not respond. */
   ViewLayout choose(
-      ViewLayout layout, Map<ViewTable, Table> tables, Optional<ViewLayout> predecessor) {
+      ViewLayout layout,
+      Map<ViewTable, Table> tables,
+      Optional<ViewLayout> predecessor,
+      int format) {
     List<ViewTable> captured =
         spec.tables()
             .filter(table -> !table.isDerived() && databases.hasCommits(table.source()))
@@ -52,11 +58,17 @@ record DefaultAtomicity(ViewSpec spec, SourceDatabases databases) {
     if (predecessor.isPresent()) {
       return layout.with(predecessor.get().atomicity(), predecessor.get().rowReason());
     }
+    var used = new UsedColumns(spec, layout);
     return captured.stream()
         .flatMap(
             table ->
                 (tables.containsKey(table)
-                        ? tables.get(table).rereadCause()
+                        ? tables
+                            .get(table)
+                            .rereadCause(
+                                format < Formats.LOGGED_ROWS
+                                    ? ColumnUse.WHOLE_ROWS
+                                    : used.of(table))
                         : Optional.of("could not be checked"))
                     .map(cause -> table.table() + " " + cause).stream())
         .findFirst()

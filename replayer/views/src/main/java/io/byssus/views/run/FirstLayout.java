@@ -93,6 +93,6 @@ final class FirstLayout {
         format < TableInput.FORMAT
             ? layout
             : new DefaultAtomicity(spec, databases)
-                .choose(layout, tables, DefaultAtomicity.predecessor(names, context)));
+                .choose(layout, tables, DefaultAtomicity.predecessor(names, context), format));
   }
 }

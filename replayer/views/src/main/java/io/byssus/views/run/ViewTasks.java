@@ -227,7 +227,7 @@ final class ViewTasks implements AutoCloseable {
         source.indexers(),
         backup,
         source.indexedTopics(),
-        source.tables(),
+        inputs.columns().of(source),
         target,
         letters);
   }
