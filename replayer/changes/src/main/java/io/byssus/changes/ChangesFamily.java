@@ -7,28 +7,22 @@ import io.byssus.changes.verify.Verification;
 import io.byssus.changes.verify.VerificationSchedule;
 import io.byssus.changes.verify.VerificationSpec;
 import io.byssus.definitions.DefinitionKind;
-import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.DispatcherContext;
 import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.OperationTask;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
-import io.byssus.runtime.kafka.Topics;
 import io.byssus.sinks.SinkNames;
 import io.byssus.sinks.SinkSpec;
 import io.byssus.sinks.TargetSpec;
 import io.byssus.sinks.kind.SinkKind;
 import io.byssus.tables.ChangeSourceSpec;
-import io.byssus.tables.ChangeTopics;
-import io.byssus.tables.ColumnUse;
-import io.byssus.tables.ServedFlow;
-import io.byssus.tables.TableFamily;
 import io.byssus.tables.TableGeneration;
-import io.byssus.tables.TableInput;
-import io.byssus.tables.TopicClock.Stage;
+import io.byssus.tables.flow.FlowContext;
+import io.byssus.tables.flow.GenerationFlow;
+import io.byssus.tables.flow.TableFamily;
 import io.grpc.BindableService;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** Registers change data capture: sources, sinks and verifications. */
@@ -93,26 +87,16 @@ public final class ChangesFamily implements TableFamily {
   }
 
   @Override
-  public List<Stage> stages(TableGeneration generation, Topics topics, ReplayerContext context) {
-    return target(generation.spec()).stages(generation, topics, context);
+  public GenerationFlow flow(TableGeneration generation, FlowContext context) {
+    return target(generation.spec()).flow(generation, table -> true, context);
   }
 
   @Override
-  public Optional<ServedFlow> served(
-      TableGeneration generation, String namespace, Topics topics, DispatcherContext context) {
-    DefinitionName from = ((SinkSpec) generation.spec()).from();
+  public GenerationFlow flow(TableGeneration generation, String namespace, FlowContext context) {
     var sink =
         new SinkNames(context.clusterName(), generation.definition().name(), generation.number());
-    ChangeTopics source = TableInput.topics(sink.cluster(), from, generation.inputs().get(from));
-    return topics.names().stream()
-        .flatMap(topic -> source.table(topic).stream())
-        .filter(table -> sink.namespace(table).equals(namespace))
-        .findFirst()
-        .map(
-            table ->
-                new ServedFlow(
-                    Map.of(from, Map.of(table, ColumnUse.WHOLE_ROWS)),
-                    List.of(new Stage(sink.group(), topics.partitions(source.topic(table))))));
+    return target(generation.spec())
+        .flow(generation, table -> sink.namespace(table).equals(namespace), context);
   }
 
   private static TargetSpec target(Object sink) {

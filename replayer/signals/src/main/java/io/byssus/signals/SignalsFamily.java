@@ -7,7 +7,6 @@ import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.signals.v1.SignalServiceGrpc;
-import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.forget.ForgetRequestWriter;
 import io.byssus.signals.forget.ForgottenUsers;
 import io.byssus.signals.run.SignalRun;
@@ -19,9 +18,10 @@ import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.SegmentSpec;
 import io.byssus.signals.spec.SessionSpec;
 import io.byssus.signals.spec.SignalSpec;
-import io.byssus.tables.TableFamily;
 import io.byssus.tables.TableGeneration;
-import io.byssus.tables.TopicClock.Stage;
+import io.byssus.tables.flow.FlowContext;
+import io.byssus.tables.flow.GenerationFlow;
+import io.byssus.tables.flow.TableFamily;
 import io.grpc.BindableService;
 import io.grpc.MethodDescriptor;
 import java.time.Clock;
@@ -87,8 +87,8 @@ public final class SignalsFamily implements TableFamily {
   }
 
   @Override
-  public List<Stage> stages(TableGeneration generation, Topics topics, ReplayerContext context) {
-    return new SignalStages(topics, context).of(generation);
+  public GenerationFlow flow(TableGeneration generation, FlowContext context) {
+    return new SignalStages(context).flow(generation);
   }
 
   @Override

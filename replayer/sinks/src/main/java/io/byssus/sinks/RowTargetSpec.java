@@ -6,12 +6,12 @@ import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.replayer.OffsetBackup;
 import io.byssus.runtime.kafka.KafkaClients;
-import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableName;
-import io.byssus.tables.TopicClock.Stage;
-import java.util.List;
+import io.byssus.tables.flow.FlowContext;
+import io.byssus.tables.flow.GenerationFlow;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /** A target to which {@link SinkRun} writes the rows of the sink's tables. */
@@ -72,8 +72,9 @@ public interface RowTargetSpec extends TargetSpec {
   }
 
   @Override
-  default List<Stage> stages(TableGeneration sink, Topics topics, ReplayerContext context) {
-    throw new IllegalStateException(sink.definition() + " has no table");
+  default GenerationFlow flow(
+      TableGeneration sink, Predicate<TableName> tables, FlowContext context) {
+    return SinkInput.flow(sink, tables, context);
   }
 
   @Override

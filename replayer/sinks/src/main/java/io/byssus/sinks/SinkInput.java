@@ -1,6 +1,7 @@
 package io.byssus.sinks;
 
-import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.definitions.DefinitionName;
+import io.byssus.runtime.kafka.Topics;
 import io.byssus.sinks.tracking.ExpiringCopy;
 import io.byssus.sinks.tracking.TrackerPlan;
 import io.byssus.tables.ChangeTopics;
@@ -8,7 +9,15 @@ import io.byssus.tables.DerivedTable;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.TableKind.Trait;
+import io.byssus.tables.TableName;
+import io.byssus.tables.TopicClock.Stage;
+import io.byssus.tables.flow.FlowContext;
+import io.byssus.tables.flow.GenerationFlow;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * The topics that a sink's generation reads.
@@ -23,13 +32,16 @@ public record SinkInput(ChangeTopics topics, int generation, Optional<TrackerPla
    * @param source the generation of {@code spec.from()}
    * @throws IllegalStateException if that has no table
    */
-  static SinkInput of(SinkSpec spec, SinkNames names, int source, ReplayerContext context) {
-    ChangeTopics topics = TableInput.topics(context.clusterName(), spec.from(), source);
+  static SinkInput of(
+      SinkSpec spec,
+      SinkNames names,
+      int source,
+      BiFunction<DefinitionName, Integer, TableGeneration> fetch) {
+    ChangeTopics topics = TableInput.topics(names.cluster(), spec.from(), source);
     // Documents never expire, so sinks of views can start while the control plane is unavailable.
     if (spec.derived().isPresent()
         && !Trait.DOCUMENTS.holdsFor(spec.from())
-        && TableGeneration.fetch(context.client().definitions(), spec.from(), source).spec()
-            instanceof DerivedTable results) {
+        && fetch.apply(spec.from(), source).spec() instanceof DerivedTable results) {
       if (results.whyNoTable().isPresent()) {
         throw new IllegalStateException(spec.from() + ": " + results.whyNoTable().get());
       }
@@ -42,5 +54,30 @@ public record SinkInput(ChangeTopics topics, int generation, Optional<TrackerPla
       }
     }
     return new SinkInput(topics, source, Optional.empty());
+  }
+
+  /** The flow of some tables into a {@link RowTargetSpec}. It omits tables that have no topic. */
+  static GenerationFlow flow(
+      TableGeneration sink, Predicate<TableName> selected, FlowContext context) {
+    var spec = (SinkSpec) sink.spec();
+    var names = new SinkNames(context.clusterName(), sink.definition().name(), sink.number());
+    SinkInput input = of(spec, names, sink.inputs().get(spec.from()), context::generation);
+    Topics topics = context.topics();
+    List<TableInput> tables =
+        spec.derived().isPresent()
+            ? spec.inputTables()
+            : topics.names().stream()
+                .flatMap(topic -> input.topics.table(topic).stream())
+                .filter(selected.and(spec::carries))
+                .map(table -> new TableInput(spec.from(), table))
+                .toList();
+    List<TopicPartition> partitions =
+        tables.stream()
+            .flatMap(table -> topics.partitions(input.topics.topic(table.table())).stream())
+            .toList();
+    return new GenerationFlow(
+        GenerationFlow.wholeRows(tables),
+        input.copy.map(copy -> copy.stage(topics)).stream().toList(),
+        partitions.isEmpty() ? List.of() : List.of(new Stage(names.group(), partitions)));
   }
 }

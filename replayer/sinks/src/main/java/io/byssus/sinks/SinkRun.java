@@ -17,6 +17,7 @@ import io.byssus.replayer.OffsetBackup;
 import io.byssus.replayer.streams.StreamsRemoval;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.sinks.tracking.TrackerRun;
+import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableKind.Trait;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TablePatterns;
@@ -56,7 +57,12 @@ final class SinkRun implements GenerationRun {
     spec = own.spec();
     unmatched.addAll(spec.tables());
     names = own.names();
-    input = SinkInput.of(spec, names, generation.inputs().get(spec.from()), context);
+    input =
+        SinkInput.of(
+            spec,
+            names,
+            generation.inputs().get(spec.from()),
+            (from, number) -> TableGeneration.fetch(context.client().definitions(), from, number));
     backup = new OffsetBackup(context.kafka(), context.clusterName(), names.group());
     var deadLetters =
         new DeadLetterTopic(

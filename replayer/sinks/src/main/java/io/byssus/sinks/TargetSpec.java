@@ -8,12 +8,14 @@ import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.proto.definitions.v1.Endpoint;
 import io.byssus.runtime.config.Section;
 import io.byssus.runtime.kafka.KafkaClients;
-import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.TableGeneration;
-import io.byssus.tables.TopicClock.Stage;
+import io.byssus.tables.TableName;
+import io.byssus.tables.flow.FlowContext;
+import io.byssus.tables.flow.GenerationFlow;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * The settings and the behaviour of a sink's target. No method has a default, so that each target
@@ -52,8 +54,12 @@ public interface TargetSpec {
   /** Whether the sink produces the table {@code Sink/NAME}. */
   boolean hasTable();
 
-  /** See {@link TableFamily#stages}. Called only if the sink {@linkplain #hasTable has a table}. */
-  List<Stage> stages(TableGeneration sink, Topics topics, ReplayerContext context);
+  /**
+   * See {@link TableFamily#flow}.
+   *
+   * @param tables selects among the tables that the sink carries
+   */
+  GenerationFlow flow(TableGeneration sink, Predicate<TableName> tables, FlowContext context);
 
   /** Opens the target's copies of tables for a verification; empty if it keeps no copies. */
   Optional<TargetCopy.Opener> copies();

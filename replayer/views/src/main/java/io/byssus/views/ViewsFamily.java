@@ -7,16 +7,15 @@ import io.byssus.definitions.family.OperationTask;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.definitions.family.SleepingGeneration;
-import io.byssus.runtime.kafka.Topics;
-import io.byssus.tables.ServedFlow;
-import io.byssus.tables.TableFamily;
 import io.byssus.tables.TableGeneration;
-import io.byssus.tables.TopicClock.Stage;
+import io.byssus.tables.flow.FlowContext;
+import io.byssus.tables.flow.GenerationFlow;
+import io.byssus.tables.flow.TableFamily;
+import io.byssus.views.pipeline.ViewFlow;
 import io.byssus.views.run.SleepingViews;
 import io.byssus.views.run.ViewExplanation;
 import io.byssus.views.run.ViewRun;
 import io.byssus.views.run.ViewVerification;
-import io.byssus.views.service.ViewProgress;
 import io.byssus.views.service.ViewService;
 import io.byssus.views.spec.ViewSpec;
 import io.grpc.BindableService;
@@ -64,14 +63,8 @@ public final class ViewsFamily implements TableFamily {
   }
 
   @Override
-  public List<Stage> stages(TableGeneration generation, Topics topics, ReplayerContext context) {
-    return ViewRun.stages(generation, topics, context);
-  }
-
-  @Override
-  public Optional<ServedFlow> served(
-      TableGeneration generation, String namespace, Topics topics, DispatcherContext context) {
-    return Optional.of(ViewProgress.flow(generation, topics, context));
+  public GenerationFlow flow(TableGeneration generation, FlowContext context) {
+    return ViewFlow.of(generation, context).flow(context.topics()::partitions);
   }
 
   @Override

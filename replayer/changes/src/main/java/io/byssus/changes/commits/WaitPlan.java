@@ -11,12 +11,13 @@ import io.byssus.proto.internal.v1.NamespaceEntry;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.ColumnUse;
-import io.byssus.tables.ServedFlow;
-import io.byssus.tables.TableFlow;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TopicClock.Stage;
+import io.byssus.tables.flow.FlowContext;
+import io.byssus.tables.flow.GenerationFlow;
+import io.byssus.tables.flow.TableFlow;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,10 +52,8 @@ record WaitPlan(
         writer(own, views.build(), context)
             .or(() -> writer(own, sinks.build(), context))
             .orElseThrow(WaitPlan::notDerived);
-    ServedFlow flow =
-        TableFlow.family(writer.definition())
-            .served(writer, own, topics, context)
-            .orElseThrow(WaitPlan::notDerived);
+    TableFlow whole = TableFlow.of(writer, own, FlowContext.of(context, topics));
+    GenerationFlow flow = whole.nodes().get(whole.nodes().size() - 1).flow();
     Map<ChangeTopics, Map<TableName, ColumnUse>> probed = new HashMap<>();
     for (DefinitionName input :
         sources.isEmpty()
@@ -73,7 +72,10 @@ record WaitPlan(
           TableInput.topics(context.clusterName(), input, writer.inputs().get(input)),
           flow.tables().get(input));
     }
-    return new WaitPlan(writer.definition(), probed, flow.stages());
+    return new WaitPlan(
+        writer.definition(),
+        probed,
+        whole.from(root -> probed.containsKey(root.topics())).stages());
   }
 
   private static Optional<TableGeneration> writer(

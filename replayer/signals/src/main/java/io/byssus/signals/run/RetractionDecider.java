@@ -10,6 +10,7 @@ import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.SignalSpec;
 import io.byssus.signals.topology.Retraction;
 import io.byssus.tables.TableGeneration;
+import io.byssus.tables.flow.FlowContext;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,7 +35,7 @@ record RetractionDecider(Topics topics, ReplayerContext context) {
     // One request, because brokers can differ in which new topics they report.
     Set<String> existing = topics.names();
     if (existing.contains(names.results())) {
-      return existing.contains(names.retraction()) ? read(names) : Retraction.NONE;
+      return existing.contains(names.retraction()) ? read(names, decision(names)) : Retraction.NONE;
     }
     // Both outcomes are stored, because the format can be raised between two replayers' starts.
     Retraction proposal =
@@ -47,9 +48,10 @@ record RetractionDecider(Topics topics, ReplayerContext context) {
   }
 
   /** The decision of a generation that has started. */
-  Retraction stored(SignalNames names, EventSpec spec) {
+  static Retraction stored(SignalNames names, EventSpec spec, FlowContext context) {
+    Topics topics = context.topics();
     return Retraction.appliesTo(spec) && topics.describe(names.retraction()).isPresent()
-        ? read(names)
+        ? read(names, WriteOnceRecord.of(context.kafka(), topics, names.retraction()))
         : Retraction.NONE;
   }
 
@@ -73,8 +75,8 @@ record RetractionDecider(Topics topics, ReplayerContext context) {
         SignalSpec.KIND);
   }
 
-  private Retraction read(SignalNames names) {
-    return decision(names)
+  private static Retraction read(SignalNames names, WriteOnceRecord decision) {
+    return decision
         .read()
         .map(RetractionDecider::parse)
         .orElseThrow(

@@ -25,8 +25,9 @@ import io.byssus.signals.topology.SignalPlan;
 import io.byssus.signals.topology.SignalTopology;
 import io.byssus.sinks.ResultSink;
 import io.byssus.sinks.ResultTopics;
-import io.byssus.sinks.tracking.FlowBarrier;
 import io.byssus.tables.TopicClock;
+import io.byssus.tables.flow.FlowBarrier;
+import io.byssus.tables.flow.FlowContext;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -212,7 +213,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
       environment.update(topics);
       if (clock.isEmpty()) {
         clock =
-            new SignalStages(topics, context)
+            new SignalStages(FlowContext.of(context, topics))
                 .withInputs(names, plan.spec(), plan.retraction(), inputs)
                 .map(stages -> new TopicClock(topics, context.kafka(), CLOCK, stages));
       }
@@ -256,9 +257,9 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
       return;
     }
     if (firstLoad.isEmpty()) {
-      var stages =
-          new SignalStages(topics, context).own(names, plan.spec(), plan.retraction(), inputs);
-      firstLoad = Optional.of(new FlowBarrier(topics, context, CLOCK, stages));
+      var flow = FlowContext.of(context, topics);
+      var stages = new SignalStages(flow).own(names, plan.spec(), plan.retraction(), inputs);
+      firstLoad = Optional.of(new FlowBarrier(flow, CLOCK, stages));
     }
     try {
       if (!firstLoad.get().step()) {

@@ -1,7 +1,6 @@
 package io.byssus.signals.run;
 
 import io.byssus.definitions.DefinitionName;
-import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.WorkTopics;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.forget.ForgottenUsers;
@@ -10,10 +9,12 @@ import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.topology.Retraction;
 import io.byssus.signals.topology.SignalPlan;
 import io.byssus.signals.topology.SignalTopology;
-import io.byssus.tables.TableFlow;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TopicClock.Deferred;
 import io.byssus.tables.TopicClock.Stage;
+import io.byssus.tables.flow.FlowContext;
+import io.byssus.tables.flow.GenerationFlow;
+import io.byssus.tables.flow.TableFlow;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -24,14 +25,22 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /** The topics that events pass before they are results, in the order of the flow. */
-public record SignalStages(Topics topics, ReplayerContext context) {
-  /** The stages of a built generation, without those of its inputs. */
-  public List<Stage> of(TableGeneration generation) {
+public record SignalStages(FlowContext context) {
+  /** The flow through a generation that has started. */
+  public GenerationFlow flow(TableGeneration generation) {
     var names =
         new SignalNames(context.clusterName(), generation.definition(), generation.number());
     var spec = (EventSpec) generation.spec();
-    Retraction retraction = new RetractionDecider(topics, context).stored(names, spec);
-    return own(names, spec, retraction, generation.inputs());
+    Retraction retraction = RetractionDecider.stored(names, spec, context);
+    List<TopicPartition> results =
+        names.namespaces(spec).keySet().stream()
+            .map(names.topics()::topic)
+            .flatMap(topic -> Topics.partitions(topic, spec.partitions()).stream())
+            .toList();
+    return new GenerationFlow(
+        GenerationFlow.wholeRows(spec.inputTables()),
+        own(names, spec, retraction, generation.inputs()),
+        List.of(new Stage(names.sinkGroup(), results)));
   }
 
   /** Includes the stages of the inputs; empty if {@link TableFlow#upstream} is. */
@@ -40,8 +49,7 @@ public record SignalStages(Topics topics, ReplayerContext context) {
       EventSpec spec,
       Retraction retraction,
       Map<DefinitionName, Integer> inputs) {
-    return new TableFlow(topics, context)
-        .upstream(inputs)
+    return TableFlow.upstream(inputs, context)
         .map(
             before ->
                 Stream.concat(before.stream(), own(names, spec, retraction, inputs).stream())
@@ -73,6 +81,7 @@ public record SignalStages(Topics topics, ReplayerContext context) {
       EventSpec spec,
       Retraction retraction,
       Map<DefinitionName, Integer> inputs) {
+    Topics topics = context.topics();
     Set<TopicPartition> partitions = new LinkedHashSet<>();
     for (EventSource source : spec.sources()) {
       partitions.addAll(topics.partitions(names.events(source, inputs)));

@@ -1,7 +1,7 @@
 package io.byssus.signals.topology;
 
-import io.byssus.sinks.tracking.DueTimes;
 import io.byssus.tables.RowKey;
+import io.byssus.tables.flow.DueTimes;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -11,7 +11,7 @@ import io.byssus.signals.state.Commit;
 import io.byssus.signals.state.KeptEvent;
 import io.byssus.signals.state.PartitionState;
 import io.byssus.signals.state.Step;
-import io.byssus.sinks.tracking.DueTimes;
+import io.byssus.tables.flow.DueTimes;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.OptionalLong;

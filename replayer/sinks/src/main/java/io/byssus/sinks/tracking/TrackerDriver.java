@@ -2,6 +2,7 @@ package io.byssus.sinks.tracking;
 
 import io.byssus.replayer.streams.WorkSchedule;
 import io.byssus.tables.ControlRecords;
+import io.byssus.tables.flow.DueTimes;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.streams.processor.api.ProcessingContext;

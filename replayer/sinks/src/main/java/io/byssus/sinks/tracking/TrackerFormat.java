@@ -1,6 +1,7 @@
 package io.byssus.sinks.tracking;
 
 import io.byssus.tables.TableRecord;
+import io.byssus.tables.flow.DueTimes;
 import java.util.Optional;
 
 /** Determines the records that a {@link TrackerRun} writes. Used by one thread at a time. */

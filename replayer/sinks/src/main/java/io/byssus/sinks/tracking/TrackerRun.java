@@ -12,6 +12,7 @@ import io.byssus.replayer.streams.StreamsLoop;
 import io.byssus.replayer.streams.StreamsRemoval;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.flow.DueTimes;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;

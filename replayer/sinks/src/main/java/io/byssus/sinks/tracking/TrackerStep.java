@@ -6,6 +6,7 @@ import io.byssus.replayer.streams.SortedStore;
 import io.byssus.sinks.tracking.TrackedChange.Cause;
 import io.byssus.sinks.tracking.TrackerFormat.Encoded;
 import io.byssus.tables.TableRecord;
+import io.byssus.tables.flow.DueTimes;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;

@@ -7,14 +7,15 @@ import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.sinks.SinkSpec;
-import io.byssus.sinks.tracking.DueTimes;
-import io.byssus.sinks.tracking.FlowBarrier;
 import io.byssus.sinks.tracking.TableTails;
-import io.byssus.tables.TableFlow;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.TopicClock.Deferred;
 import io.byssus.tables.TopicClock.Stage;
+import io.byssus.tables.flow.DueTimes;
+import io.byssus.tables.flow.FlowBarrier;
+import io.byssus.tables.flow.FlowContext;
+import io.byssus.tables.flow.TableFlow;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
@@ -86,8 +87,8 @@ final class TrackerOutputs {
     if (tracker.partitions().isEmpty() || !DueTimes.exist(tracker.group(), topics)) {
       return Optional.empty();
     }
-    return new TableFlow(topics, context)
-        .upstream(generation.inputs())
+    var flow = FlowContext.of(context, topics);
+    return TableFlow.upstream(generation.inputs(), flow)
         .map(
             upstream -> {
               List<Stage> stages = new ArrayList<>(upstream);
@@ -95,7 +96,7 @@ final class TrackerOutputs {
                 stages.replaceAll(stage -> new Stage(stage.group(), stage.partitions()));
               }
               stages.add(tracker);
-              return new FlowBarrier(topics, context, time, stages);
+              return new FlowBarrier(flow, time, stages);
             });
   }
 

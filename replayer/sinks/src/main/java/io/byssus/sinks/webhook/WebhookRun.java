@@ -28,6 +28,8 @@ import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.TableKind.Trait;
 import io.byssus.tables.TopicClock.Stage;
+import io.byssus.tables.flow.FlowContext;
+import io.byssus.tables.flow.GenerationFlow;
 import io.byssus.tables.types.ReleasedValues;
 import io.byssus.tables.types.TypeAgreement;
 import java.time.Clock;
@@ -124,12 +126,22 @@ public final class WebhookRun implements GenerationRun {
     return run;
   }
 
-  /** The stages from the input of a storing generation to the topic of its responses. */
-  public static List<Stage> stages(TableGeneration sink, Topics topics, ReplayerContext context) {
+  /** A notifying generation's flow ends at its tracker: its sender commits cursors, not offsets. */
+  static GenerationFlow flow(TableGeneration sink, boolean store, FlowContext context) {
     var names = new WebhookNames(context.clusterName(), sink.definition().name());
-    return List.of(
-        TrackerOutputs.stage(names, sink, topics),
-        new Stage(names.caller(sink.number()), names.changePartitions(sink.number())));
+    var tables = GenerationFlow.wholeRows(((SinkSpec) sink.spec()).inputTables());
+    Stage tracker = TrackerOutputs.stage(names, sink, context.topics());
+    if (!store) {
+      return new GenerationFlow(tables, List.of(tracker), List.of());
+    }
+    int number = sink.number();
+    String results = names.results().topic(names.cluster(), number);
+    return new GenerationFlow(
+        tables,
+        List.of(tracker, new Stage(names.caller(number), names.changePartitions(number))),
+        List.of(
+            new Stage(
+                names.application(number), Topics.partitions(results, WebhookNames.PARTITIONS))));
   }
 
   private ResultSink serveResults() {

@@ -12,7 +12,6 @@ import io.byssus.proto.definitions.v1.Endpoint;
 import io.byssus.runtime.config.Section;
 import io.byssus.runtime.config.SettingTree;
 import io.byssus.runtime.kafka.KafkaClients;
-import io.byssus.runtime.kafka.Topics;
 import io.byssus.sinks.SinkLetters;
 import io.byssus.sinks.SinkNames;
 import io.byssus.sinks.SinkSpec;
@@ -20,8 +19,10 @@ import io.byssus.sinks.TargetCopy;
 import io.byssus.sinks.TargetSpec;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableInput;
+import io.byssus.tables.TableName;
 import io.byssus.tables.TablePattern;
-import io.byssus.tables.TopicClock.Stage;
+import io.byssus.tables.flow.FlowContext;
+import io.byssus.tables.flow.GenerationFlow;
 import io.byssus.tables.origin.SecretFile;
 import java.net.InetAddress;
 import java.net.URI;
@@ -29,6 +30,7 @@ import java.net.URISyntaxException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * An HTTP endpoint that receives a request for each change of a table.
@@ -167,8 +169,9 @@ public record WebhookSpec(
   }
 
   @Override
-  public List<Stage> stages(TableGeneration sink, Topics topics, ReplayerContext context) {
-    return WebhookRun.stages(sink, topics, context);
+  public GenerationFlow flow(
+      TableGeneration sink, Predicate<TableName> tables, FlowContext context) {
+    return WebhookRun.flow(sink, store, context);
   }
 
   @Override

@@ -39,19 +39,15 @@ import org.apache.kafka.common.TopicPartition;
 record ViewInputs(ViewNames names, ViewSpec spec, ViewPlan plan, List<ViewSource> sources) {
   /** Reads the stored layout, so the generation must have begun. */
   static ViewInputs of(RunnableGeneration generation, ReplayerContext context) {
-    return of(
-        names(generation, context), (ViewSpec) generation.spec(), generation.inputs(), context);
-  }
-
-  static ViewInputs of(
-      ViewNames names,
-      ViewSpec defined,
-      Map<DefinitionName, Integer> inputs,
-      ReplayerContext context) {
+    ViewNames names = names(generation, context);
+    var defined = (ViewSpec) generation.spec();
     ViewLayout layout = new LayoutStore(context, names).read().orElse(ViewLayout.plain(defined));
     ViewSpec spec = defined.withDefault(layout.atomicity());
     return new ViewInputs(
-        names, spec, new ViewPlan(spec, layout), sources(names, spec, inputs, context));
+        names,
+        spec,
+        new ViewPlan(spec, layout),
+        sources(names, spec, generation.inputs(), context));
   }
 
   /** Queries the control plane if the view reads results. */

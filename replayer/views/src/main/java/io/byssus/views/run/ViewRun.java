@@ -23,12 +23,12 @@ import io.byssus.sinks.ResultSink;
 import io.byssus.sinks.ResultTopics;
 import io.byssus.sinks.tracking.TrackerRun;
 import io.byssus.tables.SourceDatabases;
-import io.byssus.tables.TableFlow;
-import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.TopicClock;
 import io.byssus.tables.TopicClock.Stage;
 import io.byssus.tables.ViewNames;
+import io.byssus.tables.flow.FlowContext;
+import io.byssus.tables.flow.TableFlow;
 import io.byssus.tables.types.StoredTypes;
 import io.byssus.tables.types.TableType;
 import io.byssus.tables.types.TypeAgreement;
@@ -278,7 +278,7 @@ public final class ViewRun implements GenerationRun {
       if (running.mirrored()) {
         Optional<List<Stage>> upstream =
             !notified && running.leads() && !isServed()
-                ? new TableFlow(topics, context).upstream(inputs.derived())
+                ? TableFlow.upstream(inputs.derived(), FlowContext.of(context, topics))
                 : Optional.empty();
         if (upstream.isPresent() || clock.isEmpty()) {
           List<Stage> way = new ArrayList<>(upstream.orElse(List.of()));
@@ -329,13 +329,6 @@ public final class ViewRun implements GenerationRun {
       }
     }
     return clock.begun();
-  }
-
-  /** The stages from the input topics of a built generation to the topic of its documents. */
-  public static List<Stage> stages(TableGeneration view, Topics topics, ReplayerContext context) {
-    var names = new ViewNames(context.clusterName(), view.definition().name(), view.number());
-    return stages(
-        ViewInputs.of(names, (ViewSpec) view.spec(), view.inputs(), context).sources(), topics);
   }
 
   /** All but the last: documents are carried to where they are served after the beginning, too. */

@@ -1,34 +1,26 @@
 package io.byssus.views.service;
 
-import com.google.protobuf.ByteString;
 import io.byssus.clustermap.ControlPlaneClient;
 import io.byssus.definitions.family.DispatcherContext;
-import io.byssus.definitions.family.StoreReads;
 import io.byssus.definitions.family.StoredGenerations;
 import io.byssus.definitions.yaml.Definitions;
 import io.byssus.model.ByssusException;
-import io.byssus.model.ErrorCode;
-import io.byssus.model.GrpcErrors;
 import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.proto.internal.v1.ListStoredDefinitionsRequest;
-import io.byssus.proto.kv.v1.Consistency;
-import io.byssus.proto.kv.v1.GetRequest;
-import io.byssus.proto.kv.v1.GetResponse;
 import io.byssus.proto.views.v1.SourceChange;
 import io.byssus.proto.views.v1.SourceFreshness;
 import io.byssus.runtime.Await;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeSourceSpec;
-import io.byssus.tables.ServedFlow;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TopicClock;
 import io.byssus.tables.TopicClock.Stage;
 import io.byssus.tables.ViewNames;
-import io.byssus.views.pipeline.UsedColumns;
-import io.byssus.views.pipeline.ViewLayout;
+import io.byssus.tables.flow.FlowContext;
+import io.byssus.views.pipeline.ViewFlow;
 import io.byssus.views.spec.Freshness;
 import io.byssus.views.spec.ViewSource;
 import io.byssus.views.spec.ViewSpec;
@@ -39,10 +31,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
@@ -56,7 +45,6 @@ public final class ViewProgress {
 
   private final List<ViewSource> sources;
   private final ViewSpec spec;
-  private final ViewLayout layout;
   private final ControlPlaneClient controlPlane;
 
   ViewProgress(
@@ -64,49 +52,9 @@ public final class ViewProgress {
     this.topics = topics;
     this.kafka = context.kafka();
     this.controlPlane = context.controlPlane();
-    var defined = (ViewSpec) view.spec();
-    var names = new ViewNames(context.clusterName(), view.definition().name(), view.number());
-    this.layout =
-        layout(names, context.reads(), Consistency.EVENTUAL)
-            .or(() -> layout(names, context.reads(), Consistency.LINEARIZABLE))
-            .orElse(ViewLayout.plain(defined));
-    this.spec = defined.withDefault(layout.atomicity());
-    this.sources = ViewSource.of(names, spec, view.inputs(), expiring::expires);
-  }
-
-  /** Empty if the generation has not begun, or was begun under format 2. */
-  private static Optional<ViewLayout> layout(ViewNames names, StoreReads reads, Consistency level) {
-    var request = GetRequest.newBuilder().setNamespace(names.rowNamespace());
-    request
-        .getKeyBuilder()
-        .setPartitionKey(ByteString.copyFrom(ViewLayout.KEY.partitionKey()))
-        .setSortKey(ByteString.copyFrom(ViewLayout.KEY.sortKey()));
-    request.getOptionsBuilder().setConsistency(level);
-    try {
-      return Optional.of(reads.get(request.build()).join())
-          .filter(GetResponse::hasRecord)
-          .map(found -> ViewLayout.fromJson(found.getRecord().getValue().toByteArray()));
-    } catch (CompletionException | ByssusException e) {
-      ByssusException failure =
-          GrpcErrors.fromGrpc(
-              e instanceof CompletionException ? e.getCause() : e, ErrorCode.INTERNAL_FAULT);
-      if (failure.code() == ErrorCode.NAMESPACE_NOT_FOUND) {
-        return Optional.empty();
-      }
-      throw failure;
-    }
-  }
-
-  /** The flow from all sources of a generation to its documents and indexes. */
-  public static ServedFlow flow(
-      TableGeneration generation, Topics topics, DispatcherContext context) {
-    var expiring = new ExpiringInputs(context.controlPlane());
-    var view = new ViewProgress(topics, context, expiring, generation);
-    return new ServedFlow(
-        view.sources.stream()
-            .collect(
-                Collectors.toMap(ViewSource::input, new UsedColumns(view.spec, view.layout)::of)),
-        view.stages(view.sources));
+    var flow = ViewFlow.of(view, FlowContext.of(context, topics), expiring::expires);
+    this.spec = flow.spec();
+    this.sources = flow.sources();
   }
 
   /**

@@ -41,6 +41,18 @@ public final class ViewStages {
       List<ViewSource> first,
       List<ViewSource> all,
       Function<String, List<TopicPartition>> find) {
+    return Stream.concat(
+            computing(spec, first, all, find).stream(),
+            readable(spec, all.get(0).view(), find).stream())
+        .toList();
+  }
+
+  /** The part of {@link #of} that ends at the topic of the documents. */
+  public static List<Stage> computing(
+      ViewSpec spec,
+      List<ViewSource> first,
+      List<ViewSource> all,
+      Function<String, List<TopicPartition>> find) {
     Map<String, List<TopicPartition>> known = new HashMap<>();
     Function<String, List<TopicPartition>> cached = topic -> known.computeIfAbsent(topic, find);
     ViewNames view = all.get(0).view();
@@ -49,9 +61,14 @@ public final class ViewStages {
       (pass == 0 ? first : all).forEach(source -> stages.addAll(source.indexing(cached)));
       paging(all.get(0), cached).ifPresent(stages::add);
     }
-    stages.addAll(serving(view, cached));
-    index(spec, view, cached).ifPresent(stages::add);
+    stages.add(building(view, cached));
     return stages;
+  }
+
+  /** The stages from the topic of the documents until they and their index entries are readable. */
+  public static List<Stage> readable(
+      ViewSpec spec, ViewNames view, Function<String, List<TopicPartition>> find) {
+    return Stream.concat(Stream.of(storing(view, find)), index(spec, view, find).stream()).toList();
   }
 
   /** A single pass, for measurements: the lag of one source must not count for the others. */
@@ -78,8 +95,14 @@ public final class ViewStages {
   }
 
   static List<Stage> serving(ViewNames view, Function<String, List<TopicPartition>> find) {
-    return List.of(
-        new Stage(view.workers(), find.apply(view.notifications())),
-        new Stage(view.sink(), find.apply(view.topics().topic(view.documents()))));
+    return List.of(building(view, find), storing(view, find));
+  }
+
+  private static Stage building(ViewNames view, Function<String, List<TopicPartition>> find) {
+    return new Stage(view.workers(), find.apply(view.notifications()));
+  }
+
+  private static Stage storing(ViewNames view, Function<String, List<TopicPartition>> find) {
+    return new Stage(view.sink(), find.apply(view.topics().topic(view.documents())));
   }
 }

@@ -1,6 +1,5 @@
-package io.byssus.sinks.tracking;
+package io.byssus.tables.flow;
 
-import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.TopicClock;
 import io.byssus.tables.TopicClock.Deferred;
@@ -24,7 +23,7 @@ public final class FlowBarrier {
   private static final long PROBE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   private final Topics topics;
-  private final ReplayerContext context;
+  private final FlowContext context;
   private final Clock time;
   private final List<Stage> stages;
   private final long startMs;
@@ -43,8 +42,8 @@ public final class FlowBarrier {
    *
    * @param stages in the order of the flow
    */
-  public FlowBarrier(Topics topics, ReplayerContext context, Clock time, List<Stage> stages) {
-    this.topics = topics;
+  public FlowBarrier(FlowContext context, Clock time, List<Stage> stages) {
+    this.topics = context.topics();
     this.context = context;
     this.time = time;
     this.stages = List.copyOf(stages);
@@ -98,7 +97,7 @@ public final class FlowBarrier {
     if (waiting.isEmpty() || System.nanoTime() - probeAt < 0) {
       return waiting.isEmpty();
     }
-    if (context.client().admin().describeCluster().format() < PROBE_FORMAT) {
+    if (context.format() < PROBE_FORMAT) {
       return true;
     }
     try (var producer = context.kafka().producer("byssus-probes", Map.of())) {

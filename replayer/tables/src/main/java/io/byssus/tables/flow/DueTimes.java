@@ -1,4 +1,4 @@
-package io.byssus.sinks.tracking;
+package io.byssus.tables.flow;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 

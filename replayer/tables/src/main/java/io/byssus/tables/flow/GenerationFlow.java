@@ -1,0 +1,42 @@
+package io.byssus.tables.flow;
+
+import io.byssus.definitions.DefinitionName;
+import io.byssus.tables.ColumnUse;
+import io.byssus.tables.TableInput;
+import io.byssus.tables.TableName;
+import io.byssus.tables.TopicClock.Stage;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * How changes pass through one generation. Stages are in the order of the flow.
+ *
+ * @param tables the tables that it reads, by their definitions, with the columns that it uses
+ * @param computing the stages from its input topics to the topic of its results. A stage can occur
+ *     several times
+ * @param serving the stages from there until the results are readable
+ */
+public record GenerationFlow(
+    Map<DefinitionName, Map<TableName, ColumnUse>> tables,
+    List<Stage> computing,
+    List<Stage> serving) {
+  public GenerationFlow {
+    tables = Map.copyOf(tables);
+    computing = List.copyOf(computing);
+    serving = List.copyOf(serving);
+  }
+
+  /** The {@link #tables} of a generation that can use every column of its inputs. */
+  public static Map<DefinitionName, Map<TableName, ColumnUse>> wholeRows(
+      Collection<TableInput> inputs) {
+    Map<DefinitionName, Map<TableName, ColumnUse>> tables = new HashMap<>();
+    for (TableInput input : inputs) {
+      tables
+          .computeIfAbsent(input.from(), first -> new HashMap<>())
+          .put(input.table(), ColumnUse.WHOLE_ROWS);
+    }
+    return tables;
+  }
+}

@@ -1,0 +1,58 @@
+package io.byssus.views.pipeline;
+
+import io.byssus.definitions.DefinitionName;
+import io.byssus.tables.TableGeneration;
+import io.byssus.tables.ViewNames;
+import io.byssus.tables.flow.FlowContext;
+import io.byssus.tables.flow.GenerationFlow;
+import io.byssus.views.spec.ViewSource;
+import io.byssus.views.spec.ViewSpec;
+import io.byssus.views.spec.ViewStages;
+import java.util.List;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * What determines the flow through a generation of a view.
+ *
+ * @param spec the definition's, with the generation's atomicity
+ */
+public record ViewFlow(ViewSpec spec, ViewLayout layout, List<ViewSource> sources) {
+  /** Reads the generation's layout, and the definitions of the results that it reads. Blocks. */
+  public static ViewFlow of(TableGeneration view, FlowContext context) {
+    return of(
+        view,
+        context,
+        (input, number) -> ViewSource.resultsExpire(context.generation(input, number).spec()));
+  }
+
+  /** Reads only the layout; {@code expires} is that of {@link ViewSource#of}. Blocks. */
+  public static ViewFlow of(
+      TableGeneration view, FlowContext context, BiPredicate<DefinitionName, Integer> expires) {
+    var defined = (ViewSpec) view.spec();
+    var names = new ViewNames(context.clusterName(), view.definition().name(), view.number());
+    // A generation that began under format 2 has no layout.
+    ViewLayout layout =
+        context
+            .readImmutable(names.rowNamespace(), ViewLayout.KEY)
+            .map(ViewLayout::fromJson)
+            .orElse(ViewLayout.plain(defined));
+    ViewSpec spec = defined.withDefault(layout.atomicity());
+    return new ViewFlow(spec, layout, ViewSource.of(names, spec, view.inputs(), expires));
+  }
+
+  /**
+   * The flow from all sources to the documents and indexes.
+   *
+   * @param find returns the partitions of a topic
+   */
+  public GenerationFlow flow(Function<String, List<TopicPartition>> find) {
+    return new GenerationFlow(
+        sources.stream()
+            .collect(Collectors.toMap(ViewSource::input, new UsedColumns(spec, layout)::of)),
+        ViewStages.computing(spec, sources, sources, find),
+        ViewStages.readable(spec, sources.get(0).view(), find));
+  }
+}
