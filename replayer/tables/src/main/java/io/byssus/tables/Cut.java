@@ -12,14 +12,16 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
  * The offsets at which the topics of some tables equal their database at one commit. Capture writes
- * cuts to {@link ChangeTopics#cuts} for as long as a reader repeats its {@link #request}.
+ * cuts to {@link ChangeTopics#cuts} for a minute after each {@link #request}.
  *
  * @param offsets by topic, the first offset after the commit in each partition. A table is absent
  *     while its topic lacks changes or has later ones.
  * @param stale by topic, the columns that are excepted
  */
 public record Cut(Map<String, List<Long>> offsets, Map<String, StaleColumns> stale) {
-  /** How often a reader repeats its request. A new capture task reads only later requests. */
+  /**
+   * How often a waiting reader repeats its request. A new capture task reads only later requests.
+   */
   public static final Duration REQUEST_INTERVAL = Duration.ofSeconds(2);
 
   private static final byte[] REQUEST_KEY = "cuts".getBytes(UTF_8);
@@ -41,8 +43,13 @@ public record Cut(Map<String, List<Long>> offsets, Map<String, StaleColumns> sta
 
   /** Returns the record that requests cuts of some topics of a source. */
   public static ProducerRecord<byte[], byte[]> request(ChangeTopics source, Set<String> topics) {
+    return request(source.probes(), topics);
+  }
+
+  /** Returns a request for a source's topic of probes, or for a view's topic of marks. */
+  public static ProducerRecord<byte[], byte[]> request(String recipient, Set<String> topics) {
     return new ProducerRecord<>(
-        source.probes(), 0, REQUEST_KEY, String.join(",", topics).getBytes(UTF_8));
+        recipient, 0, REQUEST_KEY, String.join(",", topics).getBytes(UTF_8));
   }
 
   /** Returns the topics of a {@link #request}; none for another record. */

@@ -2,8 +2,8 @@ package io.byssus.views.pipeline;
 
 import io.byssus.client.Key;
 import io.byssus.expressions.JsonValues;
+import io.byssus.tables.cuts.Atomicity;
 import io.byssus.tables.types.TableType;
-import io.byssus.views.spec.Atomicity;
 import io.byssus.views.spec.ViewSpec;
 import io.byssus.views.spec.ViewTable;
 import java.util.HashMap;

@@ -16,6 +16,7 @@ import io.byssus.sinks.SinkSpec;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.DerivedTable;
 import io.byssus.tables.TableInput;
+import io.byssus.tables.cuts.Atomicity;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -185,12 +186,7 @@ public record ViewSpec(
                   function.isPresent()
                       ? Optional.empty()
                       : fieldProblem(field, document, root, joins)),
-          spec.oneOf("atomicity", Atomicity.class)
-              .about(
-                  "with 'transaction', each transaction of a SQL database is applied whole, and one"
-                      + " replayer runs the view; a new view gets 'transaction' unless its tables"
-                      + " are likely to hold it, and a rebuild keeps the mode")
-              .optional());
+          Atomicity.read(spec));
     }
 
     /** Finds an indexed field that no document can have, as far as that is known. */
@@ -244,7 +240,7 @@ public record ViewSpec(
       if (!spec.indexes().isEmpty()) {
         formats.put("indexes", TableInput.FORMAT);
       }
-      spec.atomicity().ifPresent(any -> formats.put("atomicity", TableInput.FORMAT));
+      spec.atomicity().ifPresent(any -> formats.put(Atomicity.KEY, TableInput.FORMAT));
       return formats;
     }
 

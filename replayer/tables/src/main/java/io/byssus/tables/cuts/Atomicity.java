@@ -1,0 +1,31 @@
+package io.byssus.tables.cuts;
+
+import io.byssus.runtime.config.Section;
+import java.util.Locale;
+import java.util.Optional;
+
+/** The unit in which a database's changes become visible in a definition's results. */
+public enum Atomicity {
+  /** Each changed row by itself. */
+  ROW,
+  /** Whole transactions. One replayer publishes the results. */
+  TRANSACTION;
+
+  /** The key of the setting. */
+  public static final String KEY = "atomicity";
+
+  /** Reads the setting; empty if the definition does not set it. */
+  public static Optional<Atomicity> read(Section spec) {
+    return spec.oneOf(KEY, Atomicity.class)
+        .about(
+            "with 'transaction', results show only whole transactions of a SQL database; a new"
+                + " definition gets 'transaction' if its inputs allow it, and a rebuild keeps the"
+                + " mode")
+        .optional();
+  }
+
+  /** The value as users write it. */
+  public String text() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}
