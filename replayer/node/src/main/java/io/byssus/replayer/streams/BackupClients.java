@@ -8,6 +8,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.Consumer;
@@ -84,13 +85,14 @@ public final class BackupClients implements KafkaClientSupplier {
   public Consumer<byte[], byte[]> getConsumer(Map<String, Object> config) {
     Consumer<byte[], byte[]> consumer = kafka.consumer(clientId(config), config);
     var timeout = new PollTimeout();
-    var commits = new CommitInterval();
+    var commits = new CommitInterval(gate.batched());
+    var gated = new GatedConsumer(consumer, gate);
     return proxy(
         Consumer.class,
         (proxy, method, args) -> {
           if (method.getName().equals("poll")) {
             ConsumerRecords<byte[], byte[]> records =
-                poll(consumer, timeout.of((Duration) args[0], System.nanoTime()));
+                poll(consumer, gated, timeout.of((Duration) args[0], System.nanoTime()));
             if (!records.isEmpty()) {
               timeout.received(System.nanoTime());
             }
@@ -99,10 +101,14 @@ public final class BackupClients implements KafkaClientSupplier {
             return records;
           }
           if (method.getName().equals("position") && args.length == 1) {
-            return position(consumer, (TopicPartition) args[0]);
+            var partition = (TopicPartition) args[0];
+            return gated.position(partition).orElseGet(() -> position(consumer, partition));
+          }
+          if (method.getName().startsWith("seek") || method.getName().equals("unsubscribe")) {
+            gated.rewind();
           }
           if (method.getName().equals("subscribe")) {
-            args[1] = restoringFirst(consumer, (ConsumerRebalanceListener) args[1]);
+            args[1] = restoringFirst(consumer, gated, (ConsumerRebalanceListener) args[1]);
           }
           return invoke(consumer, method, args);
         });
@@ -113,15 +119,21 @@ public final class BackupClients implements KafkaClientSupplier {
    * consumer throws instead of silently skipping deleted records.
    */
   private ConsumerRecords<byte[], byte[]> poll(
-      Consumer<byte[], byte[]> consumer, Duration timeout) {
+      Consumer<byte[], byte[]> consumer, GatedConsumer gated, Duration timeout) {
     try {
-      return gate.filter(consumer, consumer.poll(timeout));
+      return gated.poll(timeout);
     } catch (LogTruncationException e) {
       // Streams would start again at the beginning.
       if (e.divergentOffsets().isEmpty()) {
         throw e;
       }
-      e.divergentOffsets().forEach(consumer::seek);
+      Map<TopicPartition, OffsetAndMetadata> divergent = new HashMap<>(e.divergentOffsets());
+      divergent
+          .entrySet()
+          .removeIf(
+              at -> gated.position(at.getKey()).orElse(Long.MAX_VALUE) < at.getValue().offset());
+      gated.rewind();
+      divergent.forEach(consumer::seek);
       return ConsumerRecords.empty();
     } catch (OffsetOutOfRangeException e) {
       String group = consumer.groupMetadata().groupId();
@@ -148,21 +160,24 @@ public final class BackupClients implements KafkaClientSupplier {
 
   /** If the restore fails, the poll throws and Streams replaces the thread and its consumer. */
   private ConsumerRebalanceListener restoringFirst(
-      Consumer<?, ?> consumer, ConsumerRebalanceListener streams) {
+      Consumer<?, ?> consumer, GatedConsumer gated, ConsumerRebalanceListener streams) {
     return new ConsumerRebalanceListener() {
       @Override
       public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
+        gated.rewind();
         backup.restore(consumer, partitions, saved -> check.assigned(consumer, partitions, saved));
         streams.onPartitionsAssigned(partitions);
       }
 
       @Override
       public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
+        gated.rewind();
         streams.onPartitionsRevoked(partitions);
       }
 
       @Override
       public void onPartitionsLost(Collection<TopicPartition> partitions) {
+        gated.rewind();
         streams.onPartitionsLost(partitions);
       }
     };

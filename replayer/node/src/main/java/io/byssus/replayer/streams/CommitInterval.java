@@ -31,6 +31,12 @@ final class CommitInterval {
           "Kafka Streams catches up with a backlog more slowly");
 
   private final Map<TopicPartition, Long> behindSince = new HashMap<>();
+  private final boolean batched;
+
+  /** See {@link RecordGate#batched}. */
+  CommitInterval(boolean batched) {
+    this.batched = batched;
+  }
 
   /** Sets the interval with which the calling thread processes the records of a poll. */
   void adjust(Consumer<?, ?> consumer, ConsumerRecords<?, ?> polled) {
@@ -47,6 +53,6 @@ final class CommitInterval {
       }
     }
     Duration interval = backlog ? WITH_BACKLOG : StreamsSettings.COMMIT_INTERVAL;
-    MILLIS.set(thread, interval.toMillis());
+    MILLIS.set(thread, batched && polled.isEmpty() ? 0 : interval.toMillis());
   }
 }

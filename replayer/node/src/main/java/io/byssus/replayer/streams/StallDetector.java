@@ -59,8 +59,9 @@ final class StallDetector {
    * restoration or a failed Kafka request.
    *
    * @param paused whether the application holds its input back on purpose
+   * @param limits records at and after these offsets are no input yet
    */
-  Optional<String> check(KafkaStreams streams, boolean paused) {
+  Optional<String> check(KafkaStreams streams, boolean paused, Map<TopicPartition, Long> limits) {
     if (paused || streams.state() != KafkaStreams.State.RUNNING) {
       waiting = Map.of();
       return Optional.empty();
@@ -69,7 +70,7 @@ final class StallDetector {
       return Optional.empty();
     }
     try {
-      return check(List.copyOf(streams.metadataForLocalThreads()));
+      return check(List.copyOf(streams.metadataForLocalThreads()), limits);
     } catch (KafkaException e) {
       log.debug("Failed to check the progress of {}", group, e);
       waiting = Map.of();
@@ -79,9 +80,10 @@ final class StallDetector {
     }
   }
 
-  private Optional<String> check(List<ThreadMetadata> threads) {
+  private Optional<String> check(List<ThreadMetadata> threads, Map<TopicPartition, Long> limits) {
     List<TaskMetadata> tasks = threads.stream().flatMap(t -> t.activeTasks().stream()).toList();
     Map<TopicPartition, Long> ends = stableEnds(tasks);
+    ends.replaceAll((partition, end) -> Math.min(end, limits.getOrDefault(partition, end)));
     Map<TopicPartition, Long> committed = topics.committed(group);
     Map<TaskId, Waiting> previous = waiting;
     boolean busy = isProcessingBacklog(committed);

@@ -10,6 +10,7 @@ import io.byssus.runtime.PollInterval;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.kafka.Topics;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.ExecutionException;
@@ -74,6 +75,11 @@ public final class StreamsLoop implements AutoCloseable {
     /** Whether the application holds its input back on purpose, which is not a stall. */
     default boolean isPaused() {
       return false;
+    }
+
+    /** The offsets from which a {@link RecordGate} holds the records of some partitions. */
+    default Map<TopicPartition, Long> limits() {
+      return Map.of();
     }
   }
 
@@ -187,7 +193,8 @@ public final class StreamsLoop implements AutoCloseable {
           loop.succeeded();
         }
         application.look(streams);
-        Optional<String> stall = stalls.check(streams, application.isPaused());
+        Optional<String> stall =
+            stalls.check(streams, application.isPaused(), application.limits());
         if (stall.isPresent()) {
           log.warn(
               "Kafka Streams application {} has stalled and will be restarted; {}",

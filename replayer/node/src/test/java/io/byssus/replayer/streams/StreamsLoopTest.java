@@ -14,9 +14,11 @@ import io.byssus.replayer.OffsetBackup;
 import io.byssus.runtime.Await;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
+import io.byssus.testkit.Seed;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +29,8 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -250,6 +254,58 @@ final class StreamsLoopTest {
   }
 
   @Test
+  void aGateReleasesEachRecordOnceAndInOrderAcrossSeeksPausesAndRebalances() {
+    int records = 6_000;
+    createBacklog(records);
+    var partition = new TopicPartition("backlog", 0);
+    var limit = new AtomicLong();
+    var gate = new RecordGate(Map.of("backlog", record -> record.offset() < limit.get()), true);
+    var clients = new BackupClients(kafka, new OffsetBackup(kafka, "test", NAME), gate);
+    var random = Seed.of("gate").random();
+    var settings =
+        Map.<String, Object>of("client.id", NAME, "group.id", NAME, "fetch.max.wait.ms", 10);
+    try (var consumer = clients.getConsumer(settings)) {
+      var listener =
+          new ConsumerRebalanceListener() {
+            @Override
+            public void onPartitionsRevoked(Collection<TopicPartition> revoked) {
+              long position = consumer.position(partition);
+              consumer.commitSync(Map.of(partition, new OffsetAndMetadata(position)));
+            }
+
+            @Override
+            public void onPartitionsAssigned(Collection<TopicPartition> added) {}
+          };
+      consumer.subscribe(List.of("backlog"), listener);
+      for (long next = 0; next < records; ) {
+        boolean paused = !consumer.assignment().isEmpty() && random.nextInt(5) == 0;
+        if (paused) {
+          consumer.pause(Set.of(partition));
+        }
+        limit.addAndGet(random.nextInt(100));
+        var polled = consumer.poll(Duration.ofMillis(20));
+        for (var record : polled) {
+          assertEquals(next++, record.offset());
+          assertTrue(record.offset() < limit.get() && !paused);
+        }
+        if (consumer.assignment().isEmpty()) {
+          limit.set(next);
+          continue;
+        }
+        assertEquals(next, consumer.position(partition));
+        assertTrue(polled.isEmpty() || polled.nextOffsets().get(partition).offset() == next);
+        consumer.resume(Set.of(partition));
+        if (random.nextInt(20) == 0) {
+          next = Math.max(0, next - random.nextInt(100));
+          consumer.seek(partition, next);
+        } else if (random.nextInt(20) == 0) {
+          consumer.enforceRebalance();
+        }
+      }
+    }
+  }
+
+  @Test
   void markersAndAbortedOrUncommittedRecordsAreNotInput() throws Exception {
     try (var producer = kafka.producer("test", Map.of("transactional.id", "test"))) {
       producer.initTransactions();
@@ -285,10 +341,12 @@ final class StreamsLoopTest {
     try (Topics impatient = kafka.topics("test", Duration.ofSeconds(2))) {
       // Without a timeout, every call is a check.
       var stalls = new StallDetector(NAME, impatient, kafka, Duration.ZERO);
-      await().atMost(TIMEOUT).until(() -> stalls.check(application.streams, false).isPresent());
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> stalls.check(application.streams, false, Map.of()).isPresent());
       broker.close();
       assertEquals(KafkaStreams.State.RUNNING, application.streams.state());
-      assertEquals(Optional.empty(), stalls.check(application.streams, false));
+      assertEquals(Optional.empty(), stalls.check(application.streams, false, Map.of()));
     }
   }
 
