@@ -68,6 +68,9 @@ public final class Formats {
    */
   public static final int LOGGED_ROWS = 5;
 
+  /** The first format in which aggregates and segments can show only whole commits. */
+  public static final int GATES = 5;
+
   /** The highest format that this release reads, and writes once the cluster has reached it. */
   public static final int HIGHEST = 5;
 

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 
@@ -43,11 +44,20 @@ public final class ResultTopics {
    * then on they can be served. Saying it again does no harm.
    */
   public static void endBeginning(KafkaClients kafka, Collection<TopicPartition> results) {
+    endBeginning(kafka, results, record -> record);
+  }
+
+  /** Like {@link #endBeginning(KafkaClients, Collection)}, for results that pass another topic. */
+  public static void endBeginning(
+      KafkaClients kafka,
+      Collection<TopicPartition> results,
+      UnaryOperator<ProducerRecord<byte[], byte[]>> redirect) {
     byte[] key = ControlRecords.endOfSnapshotKey(List.of());
     byte[] value = ControlRecords.endOfSnapshot(0, List.of());
     try (var producer = kafka.producer("byssus-results", Map.of())) {
       results.stream()
-          .map(to -> producer.send(new ProducerRecord<>(to.topic(), to.partition(), key, value)))
+          .map(to -> new ProducerRecord<>(to.topic(), to.partition(), key, value))
+          .map(record -> producer.send(redirect.apply(record)))
           .toList()
           .forEach(
               sent -> Topics.get(sent, "record in Kafka that the initial results are complete"));

@@ -79,6 +79,16 @@ record SignalNames(String cluster, DefinitionName definition, int generation) {
     return application() + ".retraction";
   }
 
+  /** The topic of the {@link AtomicityDecider}. */
+  String atomicity() {
+    return application() + ".atomicity";
+  }
+
+  /** The topic of the table that other definitions read. */
+  String table() {
+    return isSegment() ? topics().topic(members()) : results();
+  }
+
   /** The tables of the results; the first is named like the definition. */
   List<TableName> tables() {
     TableName results = new TableName("results", definition.name());

@@ -13,9 +13,12 @@ import io.byssus.proto.definitions.v1.PartStatus.Role;
 import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.replayer.OffsetBackup;
 import io.byssus.replayer.streams.BackupClients;
+import io.byssus.replayer.streams.RecordGate;
 import io.byssus.replayer.streams.StreamsLoop;
 import io.byssus.replayer.streams.StreamsRemoval;
 import io.byssus.runtime.kafka.Topics;
+import io.byssus.signals.epochs.EpochPlan;
+import io.byssus.signals.epochs.OwnerLoop;
 import io.byssus.signals.events.EventPlugins;
 import io.byssus.signals.forget.ForgottenUsers;
 import io.byssus.signals.spec.EventSpec;
@@ -28,6 +31,7 @@ import io.byssus.sinks.ResultTopics;
 import io.byssus.tables.TopicClock;
 import io.byssus.tables.flow.FlowBarrier;
 import io.byssus.tables.flow.FlowContext;
+import io.byssus.tables.types.StoredTypes;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,6 +67,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
   private final ResultEraser eraser;
   private final SchemaPrefetch schemas;
   private final SignalTypes types;
+  private final SignalEpochs epochs;
   private final ResultSink sink;
   private final StreamsLoop loop;
   private final SignalMeters meters;
@@ -113,6 +118,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
     this.eraser = new ResultEraser(names, plan, context, forgotten);
     this.schemas = new SchemaPrefetch(plan);
     this.types = new SignalTypes(generation, context, counts::all);
+    this.epochs = new SignalEpochs(generation, names, context);
     this.loop = new StreamsLoop(names.application(), this, context);
     this.meters = new SignalMeters(names, context);
     this.sink =
@@ -139,7 +145,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
     SignalNames names = names(generation, context);
     List<String> groups =
         new ArrayList<>(List.of(names.application(), names.sinkGroup(), names.forgetGroup()));
-    groups.add(names.inheritance());
+    groups.addAll(List.of(names.inheritance(), EpochPlan.group(names.application())));
     groups.addAll(names.histories((EventSpec) generation.spec()).values());
     StreamsRemoval.remove(
         context,
@@ -160,9 +166,10 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
     plan = plan.with(retraction);
     eraser.use(retraction);
     retractionWarning = RetractionDecider.warning(plan.spec(), retraction);
+    new SignalSetup(names, plan, context, opened).checkSources();
+    Optional<StoredTypes> agreed = types.agree();
+    plan = plan.gated(epochs.decide(opened, types.databases()));
     var setup = new SignalSetup(names, plan, context, opened);
-    setup.checkSources();
-    SignalPlan typed = plan.with(types.agree());
     inheritance = new InheritanceDecider(opened, context, CLOCK).decide(names, plan.spec(), inputs);
     var needed = new NeededOffsets(opened, context.kafka(), names);
     if (!inheritance.inherits()) {
@@ -190,15 +197,23 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
     // Results are visible only after a commit, which sends all batches: waiting costs no latency.
     settings.put(StreamsConfig.producerPrefix(ProducerConfig.LINGER_MS_CONFIG), 100);
     settings.put(StreamsConfig.producerPrefix(ProducerConfig.BATCH_SIZE_CONFIG), 128 << 10);
+    epochs.start(plan, opened);
+    if (plan.gated()) {
+      // A task with several inputs must not wait for the records that the gate holds.
+      settings.put(StreamsConfig.MAX_TASK_IDLE_MS_CONFIG, StreamsConfig.MAX_TASK_IDLE_MS_DISABLED);
+    }
+    RecordGate gate = epochs.loop().map(OwnerLoop::gate).orElseGet(schemas::gate);
     return new KafkaStreams(
-        SignalTopology.of(typed, environment, counts),
+        SignalTopology.of(plan.with(agreed), environment, counts),
         settings,
-        new BackupClients(context.kafka(), backup, schemas.gate())
-            .afterEachPoll(environment::polled));
+        new BackupClients(context.kafka(), backup, gate).afterEachPoll(environment::polled));
   }
 
   private long time(int partition) {
-    return clock.map(known -> known.time(partition)).orElse(Long.MIN_VALUE);
+    // The clock of a gated generation ends at the partitions of its input.
+    return clock
+        .map(known -> plan.gated() ? known.earliest() : known.time(partition))
+        .orElse(Long.MIN_VALUE);
   }
 
   private boolean isLoading() {
@@ -240,6 +255,11 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
     return !schemas.problem().isEmpty();
   }
 
+  @Override
+  public Map<TopicPartition, Long> limits() {
+    return epochs.loop().map(OwnerLoop::limits).orElse(Map.of());
+  }
+
   /** Returns whether all events that existed at the start are processed. */
   private boolean step(TopicClock time) throws ExecutionException, InterruptedException {
     time.step();
@@ -274,7 +294,11 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
     }
     recheckAt = System.nanoTime() + RECHECK_NANOS;
     if (refusal.isEmpty()) {
-      ResultTopics.endBeginning(context.kafka(), results);
+      epochs
+          .loop()
+          .ifPresentOrElse(
+              owner -> owner.endFirstLoad(results),
+              () -> ResultTopics.endBeginning(context.kafka(), results));
       markedComplete = true;
     }
   }
@@ -291,7 +315,9 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
 
   private String problem() {
     String stopped = progress.isEmpty() ? loop.problem() : "";
-    return stopped.isEmpty() ? schemas.problem() : stopped;
+    return stopped.isEmpty()
+        ? epochs.loop().map(OwnerLoop::problem).orElseGet(schemas::problem)
+        : stopped;
   }
 
   @Override
@@ -319,6 +345,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
     }
     GenerationReport.Builder report = GenerationReport.newBuilder();
     types.addTo(report, events);
+    epochs.addTo(report, events);
     report.addParts(events).addAllParts(sink.parts()).setReady(sink.ready());
     names
         .namespaces(plan.spec())
@@ -334,7 +361,9 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
   @Override
   public Optional<WorkTopics> workTopics(Topics any) {
     // The clock begins after the retraction is decided, on which the topology depends.
-    return clock.map(known -> SignalStages.workTopics(names, plan));
+    return clock
+        .map(known -> SignalStages.workTopics(names, plan))
+        .map(work -> epochs.loop().map(owner -> owner.addTo(work)).orElse(work));
   }
 
   @Override
@@ -343,13 +372,15 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
     boolean hasState =
         SignalTopology.keepsEvents(plan.spec(), plan.retraction())
             || SignalTopology.tracksRows(plan.spec());
-    return hasState ? loop.nextWork(opened) : NextWork.NONE;
+    NextWork own = hasState ? loop.nextWork(opened) : NextWork.NONE;
+    return epochs.loop().map(owner -> owner.nextWork(opened).and(own)).orElse(own);
   }
 
   @Override
   public void close() {
     meters.close();
     loop.close();
+    epochs.close();
     environment.close();
     types.close();
     eraser.close();

@@ -6,6 +6,7 @@ import io.byssus.replayer.streams.StreamsSettings;
 import io.byssus.runtime.kafka.TopicReader;
 import io.byssus.runtime.kafka.TopicSpec;
 import io.byssus.runtime.kafka.Topics;
+import io.byssus.signals.epochs.Draft;
 import io.byssus.signals.events.HistoryFolder;
 import io.byssus.signals.forget.ForgottenUsers;
 import io.byssus.signals.spec.AggregateSpec;
@@ -14,6 +15,7 @@ import io.byssus.signals.topology.SignalTopology;
 import io.byssus.sinks.ResultTopics;
 import io.byssus.tables.ControlRecords;
 import io.byssus.tables.TableGeneration;
+import io.byssus.tables.cuts.Mark;
 import io.byssus.tables.flow.DueTimes;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -82,6 +84,13 @@ record SignalSetup(SignalNames names, SignalPlan plan, ReplayerContext context, 
     if (SignalTopology.keepsEvents(plan.spec(), plan.retraction())
         || SignalTopology.tracksRows(plan.spec())) {
       wanted.add(DueTimes.spec(names.application()));
+    }
+    if (plan.gated()) {
+      // Readers of the results conclude from the topic of marks that the generation is gated.
+      wanted.add(Mark.topic(names.topics()));
+      wanted.add(Draft.spec(names.application(), plan.spec().partitions()));
+      topics.create(List.copyOf(wanted));
+      wanted.clear();
     }
     Map<String, String> settings =
         ResultTopics.settings(plan.spec().lifetime(plan.spec().events().get(0)));

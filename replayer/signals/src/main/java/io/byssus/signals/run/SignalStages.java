@@ -3,9 +3,11 @@ package io.byssus.signals.run;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.WorkTopics;
 import io.byssus.runtime.kafka.Topics;
+import io.byssus.signals.epochs.EpochPlan;
 import io.byssus.signals.forget.ForgottenUsers;
 import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.EventSpec;
+import io.byssus.signals.spec.SpecColumns;
 import io.byssus.signals.topology.Retraction;
 import io.byssus.signals.topology.SignalPlan;
 import io.byssus.signals.topology.SignalTopology;
@@ -38,7 +40,7 @@ public record SignalStages(FlowContext context) {
             .flatMap(topic -> Topics.partitions(topic, spec.partitions()).stream())
             .toList();
     return new GenerationFlow(
-        GenerationFlow.wholeRows(spec.inputTables()),
+        SpecColumns.of(spec),
         own(names, spec, retraction, generation.inputs()),
         List.of(new Stage(names.sinkGroup(), results)));
   }
@@ -88,6 +90,10 @@ public record SignalStages(FlowContext context) {
     }
     for (String history : names.histories(spec).values()) {
       partitions.addAll(topics.partitions(history));
+    }
+    if (spec.followsRows() && topics.describe(names.topics().cuts()).isPresent()) {
+      // The owner of a gated generation awaits the other stages before it commits.
+      return List.of(new Stage(EpochPlan.group(names.application()), List.copyOf(partitions)));
     }
     List<Stage> stages = new ArrayList<>();
     Deferred sweeps = SignalTopology.tracksRows(spec) ? Deferred.PUBLISHED : Deferred.NONE;

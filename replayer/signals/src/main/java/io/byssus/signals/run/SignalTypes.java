@@ -9,6 +9,7 @@ import io.byssus.signals.spec.AggregateSpec;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.SpecTypes;
 import io.byssus.signals.spec.TypeWarnings;
+import io.byssus.tables.SourceDatabases;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.types.StoredTypes;
 import io.byssus.tables.types.TypeAgreement;
@@ -49,6 +50,10 @@ final class SignalTypes implements AutoCloseable {
             .build(this::check);
     this.spec = (EventSpec) generation.spec();
     this.agreement = new TypeAgreement(generation, context);
+  }
+
+  SourceDatabases databases() {
+    return agreement.databases();
   }
 
   /** See {@link TypeAgreement#agree}. */

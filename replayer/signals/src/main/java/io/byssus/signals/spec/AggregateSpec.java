@@ -7,6 +7,7 @@ import io.byssus.model.Formats;
 import io.byssus.runtime.config.Section;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.TableKind.Trait;
+import io.byssus.tables.cuts.Atomicity;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -36,7 +37,8 @@ public record AggregateSpec(
     List<SessionValue> values,
     Duration keepFor,
     int partitions,
-    ValueType key)
+    ValueType key,
+    Optional<Atomicity> atomicity)
     implements EventSpec {
   /** The name of its kind. */
   public static final String NAME = TableInput.AGGREGATE;
@@ -203,6 +205,9 @@ public record AggregateSpec(
 
     @Override
     public Map<String, Integer> settingFormats(AggregateSpec spec) {
+      if (spec.atomicity().isPresent()) {
+        return super.settingFormats(spec);
+      }
       if (spec.isOverTable()) {
         return spec.hasItems()
             ? Map.of("keepFor", Formats.TYPES)
@@ -250,7 +255,8 @@ public record AggregateSpec(
           values(spec, TableSource.ROW_VARIABLES, false),
           keepFor(spec, Duration.ZERO),
           SignalSpec.partitions(spec),
-          ValueType.UNKNOWN);
+          ValueType.UNKNOWN,
+          Atomicity.read(spec));
     }
 
     private static AggregateSpec overEvents(Section spec) {
@@ -272,6 +278,10 @@ public record AggregateSpec(
         spec.problem(
             "over",
             "missing: list windows such as [1h, 1d] or [all], or set 'from' to aggregate a table");
+      }
+      if (Atomicity.read(spec).isPresent()) {
+        spec.problem(
+            Atomicity.KEY, "cannot be combined with 'over'; events are processed one by one");
       }
       List<SessionValue> values = values(spec, Expressions.EVENT, true);
       Set<String> names = new LinkedHashSet<>(usual);
@@ -295,7 +305,8 @@ public record AggregateSpec(
           values,
           keepFor(spec, DEFAULT_KEEP_FOR),
           SignalSpec.partitions(spec),
-          ValueType.UNKNOWN);
+          ValueType.UNKNOWN,
+          Optional.empty());
     }
 
     private static Duration keepFor(Section spec, Duration fallback) {

@@ -6,9 +6,11 @@ import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.Endpoints;
 import io.byssus.definitions.Needs;
 import io.byssus.model.Alert;
+import io.byssus.model.Formats;
 import io.byssus.proto.definitions.v1.Endpoint;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.TableInput;
+import io.byssus.tables.cuts.Atomicity;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -43,6 +45,9 @@ abstract class EventKind<T extends EventSpec> implements DefinitionKind<T> {
 
   @Override
   public Map<String, Integer> settingFormats(T spec) {
+    if (spec.atomicity().isPresent()) {
+      return Map.of(Atomicity.KEY, Formats.GATES);
+    }
     return spec.tables().isEmpty() ? Map.of() : Map.of("from", TableInput.FORMAT);
   }
 

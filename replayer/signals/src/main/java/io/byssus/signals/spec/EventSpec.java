@@ -4,6 +4,7 @@ import io.byssus.definitions.Needs;
 import io.byssus.definitions.ReadsTopics;
 import io.byssus.tables.DerivedTable;
 import io.byssus.tables.TableInput;
+import io.byssus.tables.cuts.Atomicity;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +31,16 @@ public sealed interface EventSpec extends ReadsTopics, DerivedTable
    * there is no bound. Later events can prolong a session or membership beyond that.
    */
   Optional<Duration> lifetime(EventSource source);
+
+  /** Whether the results follow the current rows of tables: with 'while', or grouped by 'by'. */
+  default boolean followsRows() {
+    return tables().stream().anyMatch(table -> table.condition().isPresent());
+  }
+
+  /** The mode that a definition which {@link #followsRows} sets; empty if it sets none. */
+  default Optional<Atomicity> atomicity() {
+    return Optional.empty();
+  }
 
   /** The settings that may not do what their author expects; a sentence each. */
   default List<String> warnings() {

@@ -3,6 +3,7 @@ package io.byssus.signals.spec;
 import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.Needs;
 import io.byssus.runtime.config.Section;
+import io.byssus.tables.cuts.Atomicity;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -14,7 +15,8 @@ import java.util.stream.Stream;
  * @param events their sources
  * @param enter which events make their user a member, in CEL
  * @param exit which events end that; empty: none
- * @param lasts how long a user is a member after the last event that makes him one
+ * @param lasts how long a user is a member after the last event that makes him one; 100 years with
+ *     'while', where each matching row enters
  * @param age how long after its end a membership is kept; empty: forever
  * @param partitions of the topics of results; fixed for a generation
  */
@@ -24,7 +26,8 @@ public record SegmentSpec(
     Optional<String> exit,
     Duration lasts,
     Optional<Duration> age,
-    int partitions)
+    int partitions,
+    Optional<Atomicity> atomicity)
     implements EventSpec {
   /** The name of its kind. */
   public static final String NAME = "Segment";
@@ -40,11 +43,6 @@ public record SegmentSpec(
   /** The name under which the members of a segment are served. */
   public static String members(String segment) {
     return segment + "-members";
-  }
-
-  /** Whether 'while' is set. Each matching row then enters, and {@link #lasts} is 100 years. */
-  public boolean followsRows() {
-    return tables().stream().anyMatch(table -> table.condition().isPresent());
   }
 
   /** A membership starts at the snapshot that finds its row. */
@@ -113,7 +111,8 @@ public record SegmentSpec(
                   .optional()
                   .orElse(LONGEST),
               SignalSpec.keepFor(spec, "how long a membership is kept after it ends"),
-              SignalSpec.partitions(spec));
+              SignalSpec.partitions(spec),
+              Atomicity.read(spec));
       Expressions.checkSourceNames(spec, "enter", segment.enter(), segment.events());
       Expressions.checkSourceNames(spec, "exit", segment.exit().orElse(""), segment.events());
       Expressions.checkSourceNames(spec, "while", condition.orElse(""), segment.events());
@@ -125,6 +124,10 @@ public record SegmentSpec(
 
     private static void checkSettings(Section spec, SegmentSpec segment) {
       if (!spec.hasKey("while")) {
+        if (spec.hasKey(Atomicity.KEY)) {
+          spec.problem(
+              Atomicity.KEY, "is only allowed with 'while'; events are processed one by one");
+        }
         Stream.of("enter", "lasts")
             .filter(key -> !spec.hasKey(key))
             .forEach(

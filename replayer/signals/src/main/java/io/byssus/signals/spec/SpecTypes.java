@@ -50,7 +50,9 @@ public final class SpecTypes {
                           typed.apply(j.source()), j.to(), j.within(), j.latest(), j.unmatched()));
       return (T) new SignalSpec(events, join, s.value(), s.age(), s.count(), s.partitions());
     } else if (spec instanceof SegmentSpec s) {
-      return (T) new SegmentSpec(events, s.enter(), s.exit(), s.lasts(), s.age(), s.partitions());
+      return (T)
+          new SegmentSpec(
+              events, s.enter(), s.exit(), s.lasts(), s.age(), s.partitions(), s.atomicity());
     } else if (spec instanceof SessionSpec s) {
       return (T)
           new SessionSpec(
@@ -67,7 +69,8 @@ public final class SpecTypes {
             typed(s.values(), events, s),
             s.keepFor(),
             s.partitions(),
-            key);
+            key,
+            s.atomicity());
   }
 
   /** The type of the variable {@code event}. */

@@ -183,6 +183,11 @@ public final class PartitionState {
     return Math.min(timers.firstMs(), hasRows ? systemTimeMs + FORMAT_CHECK_MS : Step.NEVER);
   }
 
+  /** The time before which it has no work that can change a result; 0 if it has some now. */
+  public long pendingMs() {
+    return scrubbing || isConverting() ? Step.AT_ONCE : timers.firstMs();
+  }
+
   /** Fires timers and continues pending work, at least one step of each and then while it may. */
   public void work(long systemTimeMs, BooleanSupplier mayContinue) {
     environment.refreshForgotten();

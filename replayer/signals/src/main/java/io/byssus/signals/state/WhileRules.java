@@ -25,6 +25,7 @@ public final class WhileRules extends Rules {
   private static final int NO_MOVE = -1;
 
   private final SegmentRules segment;
+  private final boolean gated;
 
   /**
    * The number of matching rows from a time on.
@@ -46,9 +47,15 @@ public final class WhileRules extends Rules {
     }
   }
 
-  /** The rules of a segment with {@code while}. */
-  public WhileRules(SegmentSpec spec) {
+  /**
+   * The rules of a segment with {@code while}.
+   *
+   * @param gated whether the results are drafts until a commit is complete. A user then enters and
+   *     leaves at once, instead of when the partition's time excludes earlier events
+   */
+  public WhileRules(SegmentSpec spec, boolean gated) {
     this.segment = new SegmentRules(spec);
+    this.gated = gated;
   }
 
   @Override
@@ -64,6 +71,9 @@ public final class WhileRules extends Rules {
     } else {
       rows.delete(row);
       rows.tightenBounds();
+    }
+    if (gated) {
+      state.reachedMs = Math.max(state.reachedMs, event.timeMs());
     }
     Section counts = state.section(COUNTS);
     byte[] time = Keys.of(event.timeMs());

@@ -13,7 +13,9 @@ import io.byssus.sinks.tracking.RowProjection;
 import io.byssus.sinks.tracking.RowTracker;
 import io.byssus.sinks.tracking.TrackedChange;
 import io.byssus.sinks.tracking.TrackerDriver;
+import io.byssus.tables.ColumnUse;
 import io.byssus.tables.ComputedTime;
+import io.byssus.tables.LoggedRow;
 import io.byssus.tables.TableRecord;
 import io.byssus.tables.namespace.NamespaceOrigin;
 import java.time.Duration;
@@ -43,6 +45,10 @@ final class RowStep
 
   private final TableSource table;
   private final String store;
+
+  /** The used columns, if they must have the values in the database's log, to which cuts refer. */
+  private final Optional<ColumnUse> logged;
+
   private final Environment environment;
 
   /** Definitions and namespaces write a new row as an update. */
@@ -55,7 +61,8 @@ final class RowStep
   /** Whether the current record is an update. Compaction may have removed the row's insertion. */
   private boolean updating;
 
-  RowStep(TableSource table, String store, Environment environment) {
+  RowStep(TableSource table, Optional<ColumnUse> logged, String store, Environment environment) {
+    this.logged = logged;
     this.table = table;
     this.store = store;
     this.marksInsertions =
@@ -94,7 +101,11 @@ final class RowStep
 
   @Override
   public void process(Record<byte[], byte[]> record) {
-    driver.apply(record, ComputedTime.of(record.headers(), record.timestamp()));
+    var read =
+        logged.isEmpty()
+            ? record
+            : record.withValue(LoggedRow.overlay(record.value(), logged.get()));
+    driver.apply(read, ComputedTime.of(record.headers(), record.timestamp()));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.byssus.signals.topology;
 
+import io.byssus.signals.epochs.Draft;
 import io.byssus.signals.events.EventPlugins;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.SpecTypes;
@@ -18,6 +19,7 @@ import java.util.Optional;
  * @param deadLetters the topic of events that cannot be read
  * @param plugins what the definition names of others
  * @param retraction whether it follows corrections of the signals that it reads
+ * @param gated whether it reads whole commits, and writes the results to the {@link Draft}
  */
 public record SignalPlan(
     EventSpec spec,
@@ -26,11 +28,24 @@ public record SignalPlan(
     List<String> tables,
     String deadLetters,
     EventPlugins plugins,
-    Retraction retraction) {
+    Retraction retraction,
+    boolean gated) {
   public SignalPlan {
     events = List.copyOf(events);
     histories = Map.copyOf(histories);
     tables = List.copyOf(tables);
+  }
+
+  /** A plan that is not gated. */
+  public SignalPlan(
+      EventSpec spec,
+      List<String> events,
+      Map<String, String> histories,
+      List<String> tables,
+      String deadLetters,
+      EventPlugins plugins,
+      Retraction retraction) {
+    this(spec, events, histories, tables, deadLetters, plugins, retraction, false);
   }
 
   /** A plan with {@link Retraction#NONE}. */
@@ -47,11 +62,23 @@ public record SignalPlan(
   /** This plan with the types of its generation; see {@link SpecTypes#apply}. */
   public SignalPlan with(Optional<StoredTypes> types) {
     return new SignalPlan(
-        SpecTypes.apply(spec, types), events, histories, tables, deadLetters, plugins, retraction);
+        SpecTypes.apply(spec, types),
+        events,
+        histories,
+        tables,
+        deadLetters,
+        plugins,
+        retraction,
+        gated);
   }
 
   /** This plan with another retraction. */
   public SignalPlan with(Retraction other) {
-    return new SignalPlan(spec, events, histories, tables, deadLetters, plugins, other);
+    return new SignalPlan(spec, events, histories, tables, deadLetters, plugins, other, gated);
+  }
+
+  /** This plan with or without a gate. */
+  public SignalPlan gated(boolean other) {
+    return new SignalPlan(spec, events, histories, tables, deadLetters, plugins, retraction, other);
   }
 }

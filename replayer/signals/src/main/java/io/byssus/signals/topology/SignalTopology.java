@@ -2,14 +2,19 @@ package io.byssus.signals.topology;
 
 import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.EventSpec;
+import io.byssus.signals.spec.SegmentSpec;
 import io.byssus.signals.spec.SignalSpec;
+import io.byssus.signals.spec.SpecColumns;
 import io.byssus.signals.spec.TableSource;
 import io.byssus.signals.state.ClaimRules;
 import io.byssus.signals.state.Environment;
 import io.byssus.signals.state.PartitionState;
 import io.byssus.signals.state.Rules;
 import io.byssus.signals.state.SignalRules;
+import io.byssus.signals.state.WhileRules;
 import io.byssus.signals.topology.UserStep.Role;
+import io.byssus.tables.ColumnUse;
+import io.byssus.tables.TableInput;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -116,7 +121,11 @@ public final class SignalTopology {
       KStream<byte[], Outgoing> read =
           read(builder, plan, computation.get(), environment, counts, options);
       boolean merges = mergesResults(plan.spec(), plan.retraction());
-      var settings = settings(plan.spec(), computation.get().rules(), environment, options);
+      Rules own =
+          plan.gated() && plan.spec() instanceof SegmentSpec segment
+              ? new WhileRules(segment, true)
+              : computation.get().rules();
+      var settings = settings(plan.spec(), own, environment, options);
       KStream<byte[], Outgoing> results =
           keep(builder, read, merges ? Role.JOIN : Role.ONLY, plan, settings, counts, options);
       if (merges) {
@@ -145,6 +154,7 @@ public final class SignalTopology {
           changes(
                   builder,
                   source(builder, plan, plan.events().get(i)),
+                  plan,
                   source,
                   i,
                   environment,
@@ -170,6 +180,7 @@ public final class SignalTopology {
   private static KStream<byte[], byte[]> changes(
       StreamsBuilder builder,
       KStream<byte[], byte[]> records,
+      SignalPlan plan,
       EventSource source,
       int index,
       Environment environment,
@@ -178,9 +189,14 @@ public final class SignalTopology {
       return records;
     }
     String store = TrackStep.store(index);
+    TableInput input = source.input().orElseThrow();
+    Optional<ColumnUse> logged =
+        plan.gated() && !input.isDerived()
+            ? Optional.of(SpecColumns.of(plan.spec()).get(input.from()).get(input.table()))
+            : Optional.empty();
     ProcessorSupplier<byte[], byte[], byte[], byte[]> steps =
         () -> {
-          RowStep step = new RowStep(source.table().orElseThrow(), store, environment);
+          RowStep step = new RowStep(source.table().orElseThrow(), logged, store, environment);
           options.created().accept(step::isBehind);
           return step;
         };
@@ -216,7 +232,7 @@ public final class SignalTopology {
         tracked = merge(tracked, source.process(steps, name, stores));
       } else {
         KStream<byte[], Outgoing> kept =
-            changes(builder, source, input.source(), i, environment, options)
+            changes(builder, source, plan, input.source(), i, environment, options)
                 .process(() -> new KeepStep(input, plan, environment, counts), name);
         if (input.source().table().isPresent()) {
           tracked = merge(tracked, kept);

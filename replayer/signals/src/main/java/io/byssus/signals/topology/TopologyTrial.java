@@ -1,5 +1,6 @@
 package io.byssus.signals.topology;
 
+import io.byssus.signals.epochs.Draft;
 import io.byssus.signals.forget.ForgottenUsers.Request;
 import io.byssus.signals.state.Environment;
 import io.byssus.signals.state.KeptEvent;
@@ -190,6 +191,12 @@ public final class TopologyTrial implements AutoCloseable {
   KeyValueStore<byte[], byte[]> store(String name) {
     PartitionStore.clearCache();
     return driver.getKeyValueStore(name);
+  }
+
+  /** The records that a gated plan has written since the last call. */
+  List<TestRecord<byte[], byte[]>> drafts() {
+    var bytes = new ByteArrayDeserializer();
+    return driver.createOutputTopic(Draft.topic(APPLICATION), bytes, bytes).readRecordsToList();
   }
 
   /** What has changed in one of the plan's tables since the last call. */

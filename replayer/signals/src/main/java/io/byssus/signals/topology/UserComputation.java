@@ -103,7 +103,7 @@ record UserComputation(List<Input> inputs, Rules rules) {
     return of(
         spec,
         source -> moves(spec, source),
-        spec.followsRows() ? new WhileRules(spec) : new SegmentRules(spec));
+        spec.followsRows() ? new WhileRules(spec, false) : new SegmentRules(spec));
   }
 
   private static Keeper moves(SegmentSpec spec, EventSource source) {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import io.byssus.replayer.streams.WorkSchedule;
+import io.byssus.signals.epochs.Draft;
 import io.byssus.signals.spec.SignalKey;
 import io.byssus.signals.state.Claim;
 import io.byssus.signals.state.Commit;
@@ -22,7 +23,6 @@ import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.streams.processor.api.Processor;
 import org.apache.kafka.streams.processor.api.ProcessorContext;
 import org.apache.kafka.streams.processor.api.Record;
-import org.apache.kafka.streams.processor.api.RecordMetadata;
 
 /** Connects a {@link PartitionState} to Kafka Streams: its events, its timers and its output. */
 final class UserStep implements Processor<byte[], byte[], byte[], Outgoing>, WorkSchedule.Work {
@@ -46,11 +46,15 @@ final class UserStep implements Processor<byte[], byte[], byte[], Outgoing>, Wor
   private final ResultFormat results;
   private final EventCounts counts;
   private ProcessorContext<byte[], Outgoing> context;
+  private String draft;
   private PartitionState state;
   private WorkSchedule schedule;
 
-  /** The partition in which probes arrive; null before the first. */
-  private TopicPartition probed;
+  /** The partition of the repartition topic that it reads. */
+  private TopicPartition input;
+
+  /** Negative until this instance of the task has published a due time. */
+  private long publishedMs;
 
   /** The latest time of a probe, and the latest time that a response has covered. */
   private long probedMs;
@@ -89,6 +93,7 @@ final class UserStep implements Processor<byte[], byte[], byte[], Outgoing>, Wor
   @Override
   public void init(ProcessorContext<byte[], Outgoing> opened) {
     context = opened;
+    draft = Draft.topic(context.applicationId());
     var users =
         BufferedStores.open(
             context, role.name(USERS), MAX_BUFFERED_BYTES / plan.spec().partitions());
@@ -99,7 +104,10 @@ final class UserStep implements Processor<byte[], byte[], byte[], Outgoing>, Wor
             users,
             BufferedStores.open(context, role.name(TIMERS), BufferedStores.SMALL_BUFFER_BYTES),
             this::send);
+    String topic = role == Role.MERGE ? SignalTopology.BY_RESULT : SignalTopology.BY_USER;
+    input = new TopicPartition(context.applicationId() + "-" + topic, context.taskId().partition());
     // After an aborted transaction, Streams initializes the same instance again.
+    publishedMs = -1;
     probedMs = Long.MIN_VALUE;
     respondedMs = Long.MIN_VALUE;
     schedule =
@@ -110,8 +118,6 @@ final class UserStep implements Processor<byte[], byte[], byte[], Outgoing>, Wor
   public void process(Record<byte[], byte[]> record) {
     OptionalLong probe = DueTimes.probedMs(record.headers());
     if (probe.isPresent()) {
-      RecordMetadata place = context.recordMetadata().orElseThrow();
-      probed = new TopicPartition(place.topic(), place.partition());
       probedMs = Math.max(probedMs, probe.getAsLong());
       respond();
       return;
@@ -125,7 +131,22 @@ final class UserStep implements Processor<byte[], byte[], byte[], Outgoing>, Wor
     } else {
       state.add(record.key(), event, record.timestamp(), commit);
     }
+    publish();
     schedule.recordProcessed();
+  }
+
+  /** Publishes the due time if it has changed, so that a task without due work needs no probe. */
+  private void publish() {
+    long pendingMs = state.pendingMs();
+    if (pendingMs != publishedMs) {
+      publishedMs = pendingMs;
+      sendTime(DueTimes.dueKey(input), pendingMs);
+    }
+  }
+
+  private void sendTime(String key, long timeMs) {
+    var value = Outgoing.dueTime(context.applicationId(), Longs.toByteArray(timeMs));
+    context.forward(new Record<>(key.getBytes(UTF_8), value, context.currentSystemTimeMs()));
   }
 
   /** Responds to the probes whose work is done, in the transaction of that work's last output. */
@@ -137,9 +158,7 @@ final class UserStep implements Processor<byte[], byte[], byte[], Outgoing>, Wor
         return;
       }
       respondedMs = done.getAsLong();
-      var value = Outgoing.dueTime(context.applicationId(), Longs.toByteArray(respondedMs + 1));
-      byte[] key = DueTimes.responseKey(probed).getBytes(UTF_8);
-      context.forward(new Record<>(key, value, context.currentSystemTimeMs()));
+      sendTime(DueTimes.responseKey(input), respondedMs + 1);
     }
   }
 
@@ -159,7 +178,7 @@ final class UserStep implements Processor<byte[], byte[], byte[], Outgoing>, Wor
   private Record<byte[], Outgoing> record(Step.Row row, Step.Result result, long timestampMs) {
     if (result != null) {
       Outgoing value = results.row(row.table(), row.key(), result.json(), result.anchorMs());
-      return new Record<>(row.key().toJson(), value, timestampMs);
+      return result(row, value, timestampMs);
     }
     Record<byte[], Outgoing> deletion = tombstone(row, timestampMs);
     if (plan.retraction().enabled()) {
@@ -169,7 +188,16 @@ final class UserStep implements Processor<byte[], byte[], byte[], Outgoing>, Wor
   }
 
   private Record<byte[], Outgoing> tombstone(Step.Row row, long timestampMs) {
-    return new Record<>(row.key().toJson(), results.deleted(row.table(), row.key()), timestampMs);
+    return result(row, results.deleted(row.table(), row.key()), timestampMs);
+  }
+
+  private Record<byte[], Outgoing> result(Step.Row row, Outgoing value, long timestampMs) {
+    var record = new Record<>(row.key().toJson(), value, timestampMs);
+    if (!plan.gated()) {
+      return record;
+    }
+    Draft.address(record.headers(), row.table());
+    return record.withValue(new Outgoing(draft, value.user(), value.value()));
   }
 
   private static Record<byte[], Outgoing> claim(
@@ -201,6 +229,7 @@ final class UserStep implements Processor<byte[], byte[], byte[], Outgoing>, Wor
   @Override
   public void run(long nowMs, BooleanSupplier mayContinue) {
     state.work(nowMs, mayContinue);
+    publish();
     respond();
   }
 

@@ -34,6 +34,10 @@ final class ChainRun implements AutoCloseable {
   private record Lane(String reader, String input, Object user) {}
 
   ChainRun(String yaml, Path state, int stepBudget) {
+    this(yaml, state, stepBudget, false);
+  }
+
+  ChainRun(String yaml, Path state, int stepBudget, boolean gated) {
     Set<String> evicting = new HashSet<>();
     for (var definition : Definitions.read(yaml)) {
       String name = definition.name().name();
@@ -50,7 +54,8 @@ final class ChainRun implements AutoCloseable {
               TABLES,
               "dead",
               new EventPlugins(Optional.empty()),
-              Retraction.of(spec, evicting::contains));
+              Retraction.of(spec, evicting::contains),
+              gated);
       var trial = new TopologyTrial(plan, state.resolve(name), stepBudget, false);
       stages.put(name, new Stage(trial, sources, new ArrayList<>()));
     }

@@ -4,10 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import io.byssus.signals.epochs.Draft;
 import io.byssus.signals.state.PartitionState;
 import io.byssus.signals.topology.Scenario.Arrival;
 import io.byssus.signals.topology.TableScenario.Logged;
 import io.byssus.signals.topology.TableScenario.Use;
+import io.byssus.signals.topology.TopologyTrial.Change;
+import io.byssus.tables.TableRecordReader;
 import io.byssus.testkit.RandomRuns;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.apache.kafka.streams.test.TestRecord;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +46,54 @@ final class TablesDifferentialTest {
                 }
               });
     }
+  }
+
+  /** An epoch ends when the tasks have no deferred work, without waiting for a clock. */
+  @Test
+  void theDraftOfAGatedSegmentEqualsSqlWithoutAClock() throws SQLException {
+    try (SqlResults sql = new SqlResults()) {
+      RandomRuns.of("gated segments against DuckDB", 4, 200)
+          .run(
+              seed -> {
+                Path state = Files.createDirectory(folder.resolve("state"));
+                Random random = new Random(seed.random().nextLong());
+                compareDraft(new TableScenario(random, Use.WHILE), random, state, sql);
+                MoreFiles.deleteRecursively(state, RecursiveDeleteOption.ALLOW_INSECURE);
+              });
+    }
+  }
+
+  private static void compareDraft(
+      TableScenario scenario, Random random, Path state, SqlResults sql) throws SQLException {
+    int budget = random.nextBoolean() ? 1 + random.nextInt(5) : PartitionState.STEP_BUDGET;
+    try (var run = new ChainRun(scenario.yaml(), state, budget, true)) {
+      TopologyTrial trial = run.trial("test");
+      scenario.log.forEach(
+          one -> trial.add(ChainRun.topic(scenario.table()), scenario.record(one)));
+      trial.reach(Long.MIN_VALUE);
+      List<TestRecord<byte[], byte[]>> drafts = trial.drafts();
+      assertEquals(List.of(), trial.changes(0));
+      long nowMs = scenario.endMs();
+      SignalsDifferentialTest.assertSame(
+          SignalsDifferentialTest.rows(
+              new TableSql(sql, scenario).results(nowMs), scenario.keepMs, nowMs),
+          SignalsDifferentialTest.rows(table -> changes(drafts, table), nowMs),
+          scenario.yaml() + scenario.log,
+          trial);
+    }
+  }
+
+  private static List<Change> changes(List<TestRecord<byte[], byte[]>> drafts, int table) {
+    return drafts.stream()
+        .filter(one -> Draft.table(one.headers()) == table)
+        .map(
+            one ->
+                new Change(
+                    TableRecordReader.read(one.key(), one.value()),
+                    one.key(),
+                    one.value(),
+                    one.headers()))
+        .toList();
   }
 
   private static void compare(TableScenario scenario, Random random, Path state, SqlResults sql)

@@ -68,6 +68,13 @@ public final class DueTimes {
     return PROBE + " " + probed;
   }
 
+  /**
+   * The key of the due time of a partition's reader. Earlier releases skip keys with its prefix.
+   */
+  public static String dueKey(TopicPartition read) {
+    return PROBE + " due " + read;
+  }
+
   /** Reads the committed times; there are none if the topic does not exist. */
   static DueTimes read(String application, Topics topics, KafkaClients kafka) {
     var due = new DueTimes();
@@ -92,6 +99,11 @@ public final class DueTimes {
   public boolean passed(long timeMs) {
     return times.entrySet().stream()
         .allMatch(due -> due.getKey().startsWith(PROBE) || due.getValue() > timeMs);
+  }
+
+  /** When the reader of a partition has work to do; 0 for now, and if it has published no time. */
+  public long dueMs(TopicPartition read) {
+    return times.getOrDefault(dueKey(read), 0L);
   }
 
   /** Whether the reader of a partition has responded to a probe with this time or a later one. */
