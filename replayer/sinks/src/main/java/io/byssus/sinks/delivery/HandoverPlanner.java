@@ -27,6 +27,7 @@ public final class HandoverPlanner {
   private long lag;
   private long captured;
   private long progressedMs;
+  private OldWait oldWait = OldWait.INPUT;
 
   /** The old generation's shape when the handover began. */
   private Optional<Shape> shape = Optional.empty();
@@ -42,6 +43,13 @@ public final class HandoverPlanner {
 
   /** Whether every change since the new first load is sent, and not only each row's last one. */
   private boolean sendsAll;
+
+  /** The waits that precede the old output's last offsets. Without marks, only the first. */
+  private enum OldWait {
+    INPUT,
+    COMMON_CUT,
+    INPUT_AFTER_CUT
+  }
 
   /** What a {@link Progress} is waiting for. */
   public enum Obstacle {
@@ -102,6 +110,15 @@ public final class HandoverPlanner {
      * source that the two generations do not share, that includes all commits of its database.
      */
     Progress clock(int generation);
+
+    /**
+     * Returns a condition that holds once the inputs of both generations have published the same
+     * commit, which precedes none of their present results. Empty unless they are different results
+     * of one source, and both have exact marks.
+     */
+    default Optional<Progress> commonCut() {
+      return Optional.empty();
+    }
 
     /** The shape now; empty if it is unknown, or the generations share their sources. */
     default Optional<Shape> shape(int generation) {
@@ -168,6 +185,11 @@ public final class HandoverPlanner {
     progressedMs = nowMs;
     lag = 0;
     captured = 0;
+    Optional<Progress> next = old && gap.isEmpty() ? nextOldWait() : Optional.empty();
+    if (next.isPresent()) {
+      clock = next.get();
+      return false;
+    }
     ends.add(outputs.ends(awaited()));
     if (ends.size() < ENDS) {
       clock = outputs.clock(awaited());
@@ -180,6 +202,24 @@ public final class HandoverPlanner {
     boolean sinceLoad = sendsAll || (gap.isPresent() && comparison != Comparison.ROWS);
     newRecent = sinceLoad ? outputs.loadEnds(to) : ends.get(1);
     return true;
+  }
+
+  /**
+   * Inputs that merge commits can skip opposite states of a row, so that neither output has a
+   * recent change of it. Both outputs must therefore pass one commit between their two offsets.
+   */
+  private Optional<Progress> nextOldWait() {
+    return switch (oldWait) {
+      case INPUT -> {
+        oldWait = OldWait.COMMON_CUT;
+        yield outputs.commonCut();
+      }
+      case COMMON_CUT -> {
+        oldWait = OldWait.INPUT_AFTER_CUT;
+        yield Optional.of(outputs.clock(from));
+      }
+      case INPUT_AFTER_CUT -> Optional.empty();
+    };
   }
 
   private boolean hasTimedOut(long nowMs) {

@@ -2,16 +2,20 @@ package io.byssus.sinks.webhook;
 
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.runtime.kafka.Topics;
 import io.byssus.sinks.SinkSpec;
 import io.byssus.sinks.delivery.Alignment.Comparison;
 import io.byssus.sinks.delivery.HandoverPlanner.Shape;
 import io.byssus.sinks.tracking.TableTails;
 import io.byssus.tables.ChangeSourceSpec;
+import io.byssus.tables.ColumnUse;
 import io.byssus.tables.DerivedTable;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TablePatterns;
+import io.byssus.tables.cuts.CutInput;
+import io.byssus.tables.cuts.CutInputs;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -59,6 +63,28 @@ final class GenerationInputs {
                 TableInput.isDerived(one.definition())
                     || other.tables.keySet().stream().anyMatch(it -> it.number() == one.number()));
     return sources;
+  }
+
+  /**
+   * The nearest input with exact marks of a single source, unless a definition with several inputs
+   * precedes it.
+   */
+  Optional<CutInput> markedInput(Topics topics) {
+    for (TableGeneration reader = sink; ; ) {
+      List<TableInput> inputs = ((DerivedTable) reader.spec()).inputTables();
+      if (inputs.size() != 1 || !inputs.get(0).isDerived()) {
+        return Optional.empty();
+      }
+      DefinitionName from = inputs.get(0).from();
+      int number = reader.inputs().get(from);
+      CutInput input =
+          new CutInputs(topics, context)
+              .resolve(from, number, Map.of(inputs.get(0).table(), ColumnUse.WHOLE_ROWS));
+      if (input.hasCuts()) {
+        return Optional.of(input).filter(it -> it.sources().size() == 1);
+      }
+      reader = TableGeneration.fetch(context.client().definitions(), from, number);
+    }
   }
 
   /** The change source, if the sink reads a captured table. */

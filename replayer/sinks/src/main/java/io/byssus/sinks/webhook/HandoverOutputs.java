@@ -10,12 +10,14 @@ import io.byssus.sinks.tracking.SourceWait;
 import io.byssus.sinks.tracking.TableTails;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.TableGeneration;
+import io.byssus.tables.cuts.CutInput;
 import io.byssus.tables.origin.Origin;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The outputs of the two generations of one handover. For one thread. */
@@ -41,6 +43,10 @@ final class HandoverOutputs implements HandoverPlanner.Outputs, AutoCloseable {
 
   private final boolean fromRuns;
   private Optional<OutputClock> clock = Optional.empty();
+  private Optional<CommonCut> cut = Optional.empty();
+
+  /** When the old generation's barriers may start; 0 until its first clock. */
+  private long oldStartMs;
 
   HandoverOutputs(
       int from,
@@ -86,7 +92,10 @@ final class HandoverOutputs implements HandoverPlanner.Outputs, AutoCloseable {
             .entrySet().stream()
                 .map(source -> new SourceWait(source.getKey(), source.getValue(), topics, context))
                 .toList();
-    long startMs = time.millis() + (!isNew && inputsDiffer() ? INPUT_SKEW.toMillis() : 0);
+    if (!isNew && oldStartMs == 0) {
+      oldStartMs = time.millis() + (inputsDiffer() ? INPUT_SKEW.toMillis() : 0);
+    }
+    long startMs = isNew ? 0 : oldStartMs;
     var started =
         new OutputClock(
             sources,
@@ -97,6 +106,19 @@ final class HandoverOutputs implements HandoverPlanner.Outputs, AutoCloseable {
             tails);
     clock = Optional.of(started);
     return started;
+  }
+
+  @Override
+  public Optional<HandoverPlanner.Progress> commonCut() {
+    close();
+    List<CutInput> inputs =
+        Stream.of(from, to).flatMap(one -> one.markedInput(topics).stream()).toList();
+    if (inputs.size() == 2
+        && !inputs.get(0).topics().equals(inputs.get(1).topics())
+        && inputs.get(0).sources().equals(inputs.get(1).sources())) {
+      cut = Optional.of(new CommonCut(inputs.get(0), inputs.get(1), topics, context.kafka(), time));
+    }
+    return cut.map(Function.identity());
   }
 
   private boolean inputsDiffer() {
@@ -150,5 +172,7 @@ final class HandoverOutputs implements HandoverPlanner.Outputs, AutoCloseable {
   public void close() {
     clock.ifPresent(OutputClock::close);
     clock = Optional.empty();
+    cut.ifPresent(CommonCut::close);
+    cut = Optional.empty();
   }
 }

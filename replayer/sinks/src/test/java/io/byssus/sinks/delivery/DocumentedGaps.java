@@ -45,8 +45,10 @@ final class DocumentedGaps {
     List<Row> during = table.changesOf(key, since);
     List<Row> skippedByOld = during.stream().filter(from.skipped::contains).toList();
     List<Row> skippedByNew = during.stream().filter(to.skipped::contains).toList();
+    boolean hadCommonCut = table.hasMarks && from.source.equals(to.source) && !abandoned;
     boolean skippedDifferently =
-        during.size() >= 3
+        !hadCommonCut
+            && during.size() >= 3
             && !skippedByOld.isEmpty()
             && !skippedByNew.isEmpty()
             && !skippedByOld.equals(skippedByNew);

@@ -26,6 +26,7 @@ class HandoverPlannerTest {
   private final List<Optional<Shape>> shapes = Arrays.asList(Optional.empty(), Optional.empty());
   private Obstacle obstacle = Obstacle.BACKLOG;
   private long captured;
+  private Optional<HandoverPlanner.Progress> cut = Optional.empty();
   private final long[] lags = new long[2];
   private final HandoverPlanner planner = new HandoverPlanner(OLD, NEW, new Outputs());
 
@@ -59,6 +60,29 @@ class HandoverPlannerTest {
     assertFalse(steps(60 * MINUTE));
     assertEquals(NEW, planner.awaited());
     assertEquals(Duration.ofHours(1), planner.stalledFor(START + 60 * MINUTE));
+  }
+
+  @Test
+  void theOldOutputIsAwaitedAgainAfterACommonCut() {
+    cut = Optional.of(() -> false);
+    assertFalse(steps(0));
+    lags[OLD] = 1;
+    cut = Optional.of(() -> true);
+    assertFalse(steps(1));
+    lags[OLD] = 0;
+    assertTrue(steps(2));
+    assertEquals(Optional.empty(), planner.gap());
+  }
+
+  @Test
+  void withoutACommonCutAllChangesSinceTheFirstLoadAreRecent() {
+    cut = Optional.of(() -> false);
+    assertFalse(steps(0));
+    assertFalse(steps(3 * MINUTE - 1));
+    assertTrue(steps(3 * MINUTE));
+    assertTrue(planner.gap().isPresent());
+    Cursor planned = planner.plan(0, Cursor.storing(OLD, 0), false, 0);
+    assertEquals(LOAD_END, planned.handover().orElseThrow().newRecent());
   }
 
   @Test
@@ -149,6 +173,11 @@ class HandoverPlannerTest {
     @Override
     public boolean runs(int generation) {
       return true;
+    }
+
+    @Override
+    public Optional<HandoverPlanner.Progress> commonCut() {
+      return cut.map(any -> () -> cut.orElseThrow().getAsBoolean());
     }
 
     @Override

@@ -21,6 +21,8 @@ final class ModelClocks implements HandoverPlanner.Outputs {
   private final List<Long> commitsMs;
   private final DeliveryRule off;
   private final boolean shared;
+  private final Generation from;
+  private final Generation to;
   private int clocks;
 
   ModelClocks(
@@ -28,6 +30,8 @@ final class ModelClocks implements HandoverPlanner.Outputs {
     this.table = table;
     this.commitsMs = commitsMs;
     this.off = off;
+    this.from = from;
+    this.to = to;
     this.shared = from.source.equals(to.source);
   }
 
@@ -65,12 +69,31 @@ final class ModelClocks implements HandoverPlanner.Outputs {
   }
 
   @Override
+  public Optional<HandoverPlanner.Progress> commonCut() {
+    if (!table.hasMarks || !shared || from.equals(to) || off == DeliveryRule.COMMON_CUT) {
+      return Optional.empty();
+    }
+    int since = Math.max(from.target, to.target);
+    return Optional.of(
+        () -> from.marks.stream().anyMatch(mark -> mark >= since && to.marks.contains(mark)));
+  }
+
+  /** A repeated handover has the same generation on both sides. */
+  private int clockNumber(int generation) {
+    if (clocks < 2) {
+      return clocks++;
+    }
+    return generation == to.number ? 2 : 1;
+  }
+
+  @Override
   public HandoverPlanner.Progress clock(int generation) {
     Generation of = table.generations.get(generation);
-    boolean probes = !shared && off != PROBES.get(clocks);
+    int number = clockNumber(generation);
+    boolean probes = !shared && off != PROBES.get(number);
     int captured = of.source.captured;
     int wanted = probes ? table.changes.size() : captured;
-    if (off == AWAITS.get(clocks++)) {
+    if (off == AWAITS.get(number)) {
       return () -> true;
     }
     return new HandoverPlanner.Progress() {

@@ -1,12 +1,14 @@
 package io.byssus.sinks.delivery;
 
 import com.google.protobuf.ByteString;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -15,7 +17,7 @@ import java.util.stream.IntStream;
 /**
  * A table, the generations of its change source, and the tracker outputs of a sink's generations.
  * Each of them lags and may stop, and a tracker may skip states, as a view does. The time of a
- * change is the version of its row.
+ * change is the version of its row. Inputs with exact marks publish each epoch row by row.
  */
 final class ModelTable {
   static final int KEYS = 3;
@@ -27,6 +29,7 @@ final class ModelTable {
   final List<Generation> generations = new ArrayList<>();
   final List<Source> sources = new ArrayList<>();
   final boolean skipsStates;
+  final boolean hasMarks;
   private final Random random;
   private final DeliveryRule off;
 
@@ -52,6 +55,15 @@ final class ModelTable {
     /** The states that it has read past without tracking them. */
     final Set<Row> skipped = new HashSet<>();
 
+    /** The values of {@link #read} so far. */
+    final List<Integer> marks = new ArrayList<>();
+
+    /** The value of {@link #read} after the current or last epoch. */
+    int target;
+
+    /** The rows that the current epoch has yet to publish. */
+    private final Queue<Row> unpublished = new ArrayDeque<>();
+
     private final ByteString[] bodies = new ByteString[KEYS];
 
     /** By key and the number of its changes: the last version that left the body equal. */
@@ -62,6 +74,8 @@ final class ModelTable {
       this.source = source;
       capture(source);
       read = source.captured;
+      target = read;
+      marks.add(read);
       Arrays.setAll(last, key -> new Row(key, 0, 0));
       changes.subList(0, read).forEach(row -> last[row.key()] = row);
       atBuild = last.clone();
@@ -124,10 +138,11 @@ final class ModelTable {
     }
   }
 
-  ModelTable(Random random, DeliveryRule off) {
+  ModelTable(Random random, DeliveryRule off, boolean marked) {
     this.random = random;
     this.off = off;
     this.skipsStates = random.nextInt(10) < 7;
+    this.hasMarks = skipsStates && marked;
     Arrays.setAll(rows, key -> new Row(key, 0, 0));
     sources.add(new Source());
   }
@@ -176,15 +191,30 @@ final class ModelTable {
   /** Lets one generation read on. */
   void advance() {
     Generation generation = any();
-    Source source = generation.source;
-    capture(source);
-    int count = generation.stopped ? 0 : skipsStates && random.nextBoolean() ? 99 : 1;
-    int end = Math.min(source.captured, generation.read + count);
+    capture(generation.source);
+    if (generation.stopped) {
+      return;
+    }
+    if (generation.unpublished.isEmpty()) {
+      beginEpoch(generation, skipsStates && random.nextBoolean() ? 99 : 1);
+    }
+    while (!generation.unpublished.isEmpty()) {
+      generation.track(generation.unpublished.remove(), false);
+      if (hasMarks && !generation.unpublished.isEmpty() && random.nextBoolean()) {
+        return;
+      }
+    }
+    generation.read = generation.target;
+    generation.marks.add(generation.read);
+  }
+
+  private void beginEpoch(Generation generation, int count) {
+    int end = Math.min(generation.source.captured, generation.read + count);
     Map<Integer, Row> latest = new TreeMap<>();
     changes.subList(generation.read, end).forEach(row -> latest.put(row.key(), row));
     generation.skipped.addAll(changes.subList(generation.read, end));
     latest.values().forEach(generation.skipped::remove);
-    generation.read = end;
-    latest.values().forEach(row -> generation.track(row, false));
+    generation.target = end;
+    generation.unpublished.addAll(latest.values());
   }
 }

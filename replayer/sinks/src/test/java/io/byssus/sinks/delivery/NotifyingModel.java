@@ -68,7 +68,7 @@ final class NotifyingModel {
   NotifyingModel(long seed, DeliveryRule off) {
     this.random = new Random(new Random(seed).nextLong());
     this.off = off;
-    this.table = new ModelTable(random, off);
+    this.table = new ModelTable(random, off, seed % 3 == 1);
     this.gaps = new DocumentedGaps(table, commitsMs);
     this.replay = random.nextInt(5) == 0;
     this.moves = replay && seed % 2 == 0;

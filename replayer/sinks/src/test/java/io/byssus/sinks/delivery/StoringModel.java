@@ -105,7 +105,7 @@ final class StoringModel {
   StoringModel(long seed, DeliveryRule off) {
     this.random = new Random(new Random(seed).nextLong());
     this.off = off;
-    this.table = new ModelTable(random, off);
+    this.table = new ModelTable(random, off, false);
   }
 
   void run() {
