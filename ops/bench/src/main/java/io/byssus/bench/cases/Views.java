@@ -10,6 +10,7 @@ import io.byssus.bench.load.Operation;
 import io.byssus.bench.stage.OrderChanges;
 import io.byssus.bench.stage.OrderChanges.Shape;
 import io.byssus.bench.stage.Stage;
+import io.byssus.bench.stage.SummedRows;
 import io.byssus.bench.stage.ViewCluster;
 import io.byssus.clustermap.Threads;
 import io.byssus.runtime.Await;
@@ -92,6 +93,17 @@ final class Views {
         views.againstRows("transactions", "views", TO_ONE),
         views.againstRows("transactions-to-many", "views-to-many", TO_MANY),
         new BenchCase(
+            "transactions-aggregate",
+            "rate of row changes that pass from a database through an aggregate, compared with"
+                + " 'atomicity: row'",
+            "changes/s",
+            new Contender("atomicity: transaction", () -> views.summed("transaction")),
+            List.of(
+                new Ceiling(
+                    new Contender("atomicity: row", () -> views.summed("row")),
+                    Target.atLeast(0.7))),
+            CONDUCT),
+        new BenchCase(
             "commit-to-document",
             "the latency of the case change-to-document with 'atomicity: transaction'",
             "ms",
@@ -162,6 +174,14 @@ final class Views {
             new Ceiling(
                 new Contender("atomicity: row", () -> rate(view(tables))), Target.atLeast(1))),
         CONDUCT);
+  }
+
+  private Running summed(String atomicity) throws Exception {
+    SummedRows rows = stage.views().summed(atomicity);
+    for (int round = 0; round < WARM_UPS; round++) {
+      rows.perSecond();
+    }
+    return length -> rows.perSecond();
   }
 
   private OrderChanges view(Tables tables) throws Exception {

@@ -144,6 +144,11 @@ public final class ViewCluster implements AutoCloseable {
     }
   }
 
+  /** Creates a table and its aggregate, with the atomicity {@code row} or {@code transaction}. */
+  public SummedRows summed(String atomicity) throws Exception {
+    return new SummedRows(cluster, database, atomicity);
+  }
+
   /** A view with an index, which the first call creates. */
   public IndexedCustomers indexed() throws Exception {
     if (indexed == null) {

@@ -138,7 +138,7 @@ final class GatedConsumer {
   }
 
   private static long bytes(ConsumerRecord<?, ?> record) {
-    return RECORD_OVERHEAD_BYTES + record.serializedKeySize() + record.serializedValueSize();
+    return (long) RECORD_OVERHEAD_BYTES + record.serializedKeySize() + record.serializedValueSize();
   }
 
   /** The offset of a partition's first held record; empty if it has none. */

@@ -92,7 +92,7 @@ final class ModelTasks {
         String topic = random.nextBoolean() ? unsent.getFirst().topic() : unsent.getLast().topic();
         var next =
             unsent.stream().filter(one -> one.topic().equals(topic)).findFirst().orElseThrow();
-        unsent.removeIf(one -> one == next);
+        unsent.remove(next);
         transaction.send(next);
       } else {
         transaction.finish(true);
