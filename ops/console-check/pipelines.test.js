@@ -93,14 +93,16 @@ test('a change source that the control plane finds lagging makes its readers sta
   assert.deepEqual(assess([behind('0'), behind('61000'), source()]).map(lagText), ['0 ms', '1 min 1 s', undefined]);
 });
 
-test('a view without a backlog shows since when it lacks commits', () => {
-  const view = (...ages) => {
-    const parts = ages.map((age) => [part('documents', { stalenessMs: `${age}`, commitsAsOfMs: `${100_000 - age}` })]);
-    const [health] = assess([reader('View', 2, 'shop.a', replayers(...parts))]);
+test('a definition without a backlog shows since when it lacks commits', () => {
+  const aged = (kind, name, age) => {
+    const stored = reader(kind, 2, 'shop.a', replayers([part(name)]));
+    stored.generations[0].freshness = { stalenessMs: `${age}`, asOfMs: `${100_000 - age}`, heldBy: '' };
+    const [health] = assess([stored]);
     return [health.state, lagText(health), health.freshness.asOfMs];
   };
-  assert.deepEqual(view(61_000, 2000), ['Serving', '0 records', 98_000]);
-  assert.deepEqual(view(61_000), ['Stale', '1 min 1 s', 39_000]);
+  assert.deepEqual(aged('View', 'documents', 2000), ['Serving', '0 records', 98_000]);
+  assert.deepEqual(aged('View', 'documents', 61_000), ['Stale', '1 min 1 s', 39_000]);
+  assert.deepEqual(aged('Sink', 'shop.a', 61_000), ['Stale', '1 min 1 s', 39_000]);
 });
 
 test('a replayer that reports no rate is not taken for a stalled one', () => {

@@ -2,6 +2,15 @@
 groups:
   - name: byssus-changes
     rules:
+      - alert: ByssusDefinitionStale
+        # Views have the alert ByssusViewStale.
+        expr: min by (kind, definition) (byssus_definition_staleness_seconds{kind!="View"}) > 60
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.kind }} {{ $labels.definition }} may lack the commits and events of the last {{ $value | humanizeDuration }}"
+          description: "For the definition that is behind and the reason, run: byssus describe {{ $labels.kind }} {{ $labels.definition }}"
       - alert: ByssusMirrorDiffers
         expr: max by (verification, sink, view) (byssus_verification_differing_rows) > 0
         labels:

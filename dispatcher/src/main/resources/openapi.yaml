@@ -81,7 +81,13 @@ paths:
       x-rpc: byssus.kv.v1.KvService/Get
       parameters: [*consistency, *after, *session, *ifMatch, *ifNoneMatch]
       responses:
-        '200': {description: The value, headers: *headers, content: &value {application/octet-stream: {schema: {type: string, format: binary}}}}
+        '200':
+          description: The value
+          headers:
+            ETag: {schema: *text}
+            X-Byssus-Session: {schema: *text}
+            X-Byssus-Result-Age-Ms: &resultAge {schema: *number, description: 'The results of a definition include every commit and event that is older than this'}
+          content: &value {application/octet-stream: {schema: {type: string, format: binary}}}
         '304': &unchanged {description: The ETag is current}
         '404': *error
         '412': *error
@@ -123,6 +129,7 @@ paths:
       responses:
         '200':
           description: A key or value that is not UTF-8 is in the field with the suffix Base64
+          headers: &age {X-Byssus-Result-Age-Ms: *resultAge}
           content:
             application/json:
               schema:
@@ -144,7 +151,7 @@ paths:
       x-rpc: byssus.kv.v1.KvService/Get
       parameters: [*consistency, *after, *ifMatch, *ifNoneMatch]
       responses:
-        '200': {description: The document, content: {application/json: {schema: *object}}}
+        '200': {description: The document, headers: *age, content: {application/json: {schema: *object}}}
         '304': *unchanged
         '404': *error
         '412': *error
@@ -171,6 +178,7 @@ paths:
       responses:
         '200':
           description: A page; it is the last if nextPageToken is empty
+          headers: *age
           content:
             application/json:
               schema:
@@ -213,6 +221,7 @@ paths:
       responses:
         '200':
           description: One entry for each name and user
+          headers: *age
           content:
             application/json:
               schema:
@@ -239,6 +248,7 @@ paths:
       responses:
         '200':
           description: One entry for each name and key
+          headers: *age
           content:
             application/json:
               schema:

@@ -1,6 +1,11 @@
 # One case for each alert in ops/dashboards; AlertCasesTest runs them with 'promtool test rules'.
 # A series has [healthy, faulty] values, or one value for both, with one sample per minute or hour. A value is a constant, or uses
 # promtool's notation such as 0+1x5. After the given time, the alert must fire exactly for the faulty values.
+ByssusDefinitionStale:
+  minutes: 6
+  series:
+    byssus_definition_staleness_seconds{kind="Aggregate",definition="a"}: [60, 61]
+    byssus_definition_staleness_seconds{kind="View",definition="b"}: 61
 ByssusMirrorDiffers:
   minutes: 1
   series:

@@ -53,7 +53,7 @@ export function RecordPanel({ name, namespace, owner, query, keyText, gets, onWr
         ['Version', html`<code>${record.version}</code>`],
         ['Expires', Number(record.expiresMs) ? dateTime(record.expiresMs) : 'Never'],
         ['Shard', context?.shard],
-        ['Maximum staleness', context && Number(context.ageMs) > 0 && duration(context.ageMs)],
+        ['Maximum staleness', staleness(context, Boolean(owner))],
       ]} />`;
   }
 
@@ -63,6 +63,17 @@ export function RecordPanel({ name, namespace, owner, query, keyText, gets, onWr
     ${read.data && html`<${Versions} name=${name} namespace=${namespace} recordKey=${key} shown=${read.data.record?.version} older=${query.get('older') ?? ''} />`}
     <${Snippets} name=${namespace.servedAs || name} recordKey=${key} />
   </div>`;
+}
+
+/**
+ * The age of a derived value counts from its sources, and that of any other from the log.
+ * @param {byssus.kv.v1.ReadContext | undefined} context
+ * @param {boolean} derived
+ */
+function staleness(context, derived) {
+  if (context?.resultAgeMs !== undefined) return duration(context.resultAgeMs);
+  if (derived) return 'Unknown';
+  return context && Number(context.ageMs) > 0 && duration(context.ageMs);
 }
 
 /** @param {{name: string, recordKey: byssus.kv.v1.Key}} props */

@@ -21,11 +21,12 @@ import { duration, plural } from '../../lib/format.js';
  */
 
 /**
- * A view includes all commits before `asOfMs`, which is `ageMs` ago. If `asOfMs` is 0, the age is a lower bound.
- * @typedef {{asOfMs: number, ageMs: number, stale: boolean}} Freshness
+ * The results include all commits and events before `asOfMs`, which is `ageMs` ago. If `asOfMs` is 0, the age is a
+ * lower bound.
+ * @typedef {{asOfMs: number, ageMs: number, stale: boolean, heldBy: string}} Freshness
  */
 
-/** A view that has followed its databases more recently is shown as current. */
+/** Results that are younger are shown as current. */
 const STALE_AFTER_MS = 15_000;
 
 /** How long replayers may take to report a new generation. */
@@ -109,7 +110,7 @@ export function total(parts) {
 
 /**
  * @param {Generation} generation
- * @returns {{rate?: number, lag?: number, lagMs?: number, freshness?: Freshness}}
+ * @returns {{rate?: number, lag?: number, lagMs?: number}}
  */
 function figures(generation) {
   const parts = partsOf(generation);
@@ -125,25 +126,21 @@ function figures(generation) {
   }
   // Every replayer reports the lag of the whole generation, but only once a view has read its tables for the first time.
   const lag = Math.max(total(tables).lag, ...main.map((part) => Number(part.lagRecords)));
-  const freshness = freshnessOf(generation);
-  return { rate, lag, ...(freshness && { freshness }), ...(freshness?.stale && { lagMs: freshness.ageMs }) };
+  return { rate, lag };
 }
 
 /**
- * Returns the newest measurement that a replayer reports.
  * @param {Generation} generation
  * @returns {Freshness | undefined}
  */
-function freshnessOf(generation) {
-  const [newest] = partsOf(generation)
-    .filter(({ stalenessMs }) => stalenessMs !== undefined)
-    .map((part) => ({ asOfMs: Number(part.commitsAsOfMs), ageMs: Number(part.stalenessMs) }))
-    .sort((a, b) => b.asOfMs - a.asOfMs || b.ageMs - a.ageMs);
-  return newest && { ...newest, stale: newest.ageMs > STALE_AFTER_MS };
+function freshnessOf({ freshness }) {
+  if (!freshness) return undefined;
+  const ageMs = Number(freshness.stalenessMs);
+  return { asOfMs: Number(freshness.asOfMs), ageMs, stale: ageMs > STALE_AFTER_MS, heldBy: freshness.heldBy };
 }
 
 /**
- * The lag in records, or as a duration for a change source and for a stale view.
+ * The lag in records, or as a duration for a change source and for stale results.
  * @param {{lag?: number, lagMs?: number}} figures
  */
 export function lagText({ lag, lagMs }) {
@@ -247,9 +244,12 @@ export function assess(definitions) {
     const reported = new Set([generation, newest].flatMap(partsOf).flatMap((part) => part.warnings));
     const warnings = [...reported].filter((warning) => !problems.some(({ text }) => text === warning));
     const summary = summarise(problems, causes, generation, newest);
+    const freshness = freshnessOf(generation);
     // A paused definition does not measure its lag.
-    const measured = definition.pause ? { freshness: freshnessOf(generation) } : figures(generation);
-    return { definition, generation, ...measured, problems, causes, warnings, ...summary };
+    const measured = definition.pause
+      ? {}
+      : { ...figures(generation), ...(freshness?.stale && { lagMs: freshness.ageMs }) };
+    return { definition, generation, ...measured, freshness, problems, causes, warnings, ...summary };
   });
 }
 

@@ -19,7 +19,7 @@ const MAX_NOTICES = 10;
 export function Status({ health, all }) {
   const { definition, generation, problems, causes, warnings, freshness } = health;
   const lag = lagText(health);
-  const delay = freshness ? 'behind the database' : 'from a change to its capture';
+  const delay = freshness?.stale ? 'behind its sources' : 'from a change to its capture';
   const lagUnit = health.lagMs === undefined ? 'to process' : delay;
   const id = keyOf(definition);
   const nodes = useMemo(() => lineage(nodesOf(all), (node) => node.id === id), [all]);
@@ -28,6 +28,9 @@ export function Status({ health, all }) {
     ...causes.map((problem) => html`<${ProblemNotice} problem=${problem} lead=${lead} />`),
     ...problems.map((problem) => html`<${ProblemNotice} problem=${problem} />`),
   ];
+  if (notices.length === 0 && freshness?.stale && freshness.heldBy) {
+    notices.push(html`<${Notice} tone="warn" title="Stale">${freshness.heldBy}<//>`);
+  }
   const parts = definition.generations
     .filter(({ state }) => state === 'SERVING' || state === 'BUILDING')
     .flatMap((each) => partsOf(each).map((part) => ({ ...part, generation: each.number })))
@@ -61,8 +64,8 @@ export function Status({ health, all }) {
 /** @param {import('./health.js').Freshness} props */
 function Freshness({ asOfMs, ageMs, stale }) {
   return stale
-    ? html`<${Stat} label="Stale since" value=${clock(asOfMs)} note="commits after ${dateTime(asOfMs)} may be missing" tone="warn" />`
-    : html`<${Stat} label="Freshness" value=${duration(ageMs)} note="all older commits are readable" />`;
+    ? html`<${Stat} label="Stale since" value=${clock(asOfMs)} note="changes after ${dateTime(asOfMs)} may be missing" tone="warn" />`
+    : html`<${Stat} label="Freshness" value=${duration(ageMs)} note="all older changes are included" />`;
 }
 
 /** @param {{health: import('./health.js').Health, all: import('./health.js').Health[]}} props */

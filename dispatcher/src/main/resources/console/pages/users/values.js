@@ -1,5 +1,6 @@
 // The current values of each aggregate for one user or group key.
 import { call } from '../../lib/api.js';
+import { duration } from '../../lib/format.js';
 import { html } from '../../lib/preact.js';
 import { useQuery } from '../../lib/query.js';
 import { Loaded } from '../../lib/states.js';
@@ -21,7 +22,9 @@ function Values({ user, name }) {
     [name, user],
     REFRESH_MS,
   );
-  const note = read.data?.results[0]?.stale ? html`<${Badge} tone="warn" title=${STALE}>Stale<//>` : 'Aggregate';
+  const ageMs = read.data?.resultAgeMs;
+  const kind = ageMs === undefined ? 'Aggregate' : `Aggregate, at most ${duration(ageMs)} old`;
+  const note = read.data?.results[0]?.stale ? html`<${Badge} tone="warn" title=${STALE}>Stale<//>` : kind;
   return html`<${Card} title=${name} note=${note}>
     <${Loaded} query=${read}>
       ${(/** @type {byssus.signals.v1.GetValuesResponse} */ { results }) => html`<${Value} text=${results[0]?.values} />`}

@@ -4,7 +4,7 @@ package io.byssus.model;
 public enum Alert {
   /** Input records that wait to be processed. */
   LAG("maxLag"),
-  /** How far the results are behind the database. */
+  /** How far the results are behind their databases and event topics. */
   STALENESS("maxStaleness"),
   /** The time since the last input record was processed. */
   SILENCE("maxSilence"),

@@ -71,6 +71,9 @@ public final class Formats {
   /** The first format in which aggregates and segments can show only whole commits. */
   public static final int GATES = 5;
 
+  /** The first format in which every kind with results can have the limit {@code maxStaleness}. */
+  public static final int STALENESS_LIMITS = 5;
+
   /** The highest format that this release reads, and writes once the cluster has reached it. */
   public static final int HIGHEST = 5;
 

@@ -80,6 +80,16 @@ public final class StoredRecord {
     return Duration.ofMillis(context.getAgeMs());
   }
 
+  /**
+   * For the results of a definition: the read reflects every database commit and every event that
+   * is older than this. Empty for other namespaces, or if it is unknown.
+   */
+  public Optional<Duration> resultAge() {
+    return context.hasResultAgeMs()
+        ? Optional.of(Duration.ofMillis(context.getResultAgeMs()))
+        : Optional.empty();
+  }
+
   @Override
   public String toString() {
     return "StoredRecord[" + key + ", " + value.size() + " bytes, " + position() + "]";

@@ -16,6 +16,7 @@ public final class DefinitionResponses {
     for (Generation generation : stored.getGenerationsList()) {
       Generation.Builder typed =
           response.addGenerationsBuilder().mergeFrom(generation).clearStatus();
+      FreshnessReports.of(generation).ifPresent(typed::setFreshness);
       generation
           .getStatusList()
           .forEach(status -> typed.addStatus(ReleasedParts.typed(stored.getKind(), status)));

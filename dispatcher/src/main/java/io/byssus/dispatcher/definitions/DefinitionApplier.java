@@ -29,6 +29,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -94,6 +95,9 @@ final class DefinitionApplier {
           && Definitions.hasBlock(definition.yaml(), AlertSettings.KEY)) {
         formats.put(AlertSettings.KEY, Alert.FORMAT);
       }
+      if (clusterFormat < Formats.STALENESS_LIMITS && hasNewStalenessLimit(definition)) {
+        formats.put(AlertSettings.KEY + "." + Alert.STALENESS.setting(), Formats.STALENESS_LIMITS);
+      }
       if (clusterFormat < Formats.PLACEMENT
           && Definitions.hasBlock(definition.yaml(), PlacementSettings.KEY)) {
         formats.put(PlacementSettings.KEY, Formats.PLACEMENT);
@@ -109,6 +113,13 @@ final class DefinitionApplier {
             }
           });
     }
+  }
+
+  /** Release 4 has this limit only for views and change sources. */
+  private static boolean hasNewStalenessLimit(CheckedDefinition definition) {
+    return !Set.of("View", "ChangeSource").contains(definition.name().kind())
+        && AlertSettings.of(definition.yaml(), DefinitionAccess.kindOf(definition.name()))
+            .containsKey(Alert.STALENESS.setting());
   }
 
   /** What became of each document, in the order of the text. */

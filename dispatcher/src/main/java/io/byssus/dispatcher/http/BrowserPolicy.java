@@ -89,7 +89,7 @@ record BrowserPolicy(HttpConfig config, boolean enforced) {
           .set(
               ACCESS_CONTROL_EXPOSE_HEADERS,
               "connect-content-encoding, x-request-id, x-byssus-session, idempotency-key, etag,"
-                  + " retry-after")
+                  + " retry-after, x-byssus-result-age-ms")
           .setInt(ACCESS_CONTROL_MAX_AGE, PREFLIGHT_SECONDS);
     } else if (origin.isPresent() && !isSameOrigin(exchange, origin.get())) {
       throw new ByssusException(

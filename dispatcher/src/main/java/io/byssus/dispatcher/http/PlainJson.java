@@ -19,12 +19,18 @@ import java.util.List;
 final class PlainJson {
   private static final Gson STRICT = new GsonBuilder().setStrictness(Strictness.STRICT).create();
 
+  /** The field that plain routes return as a header instead. */
+  static final String RESULT_AGE = "result_age_ms";
+
   private PlainJson() {}
 
   /** {@code jsonFields} names the text fields that contain JSON. */
   static JsonObject of(Message message, List<String> jsonFields) {
     JsonObject json = new JsonObject();
     for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
+      if (field.getName().equals(RESULT_AGE)) {
+        continue;
+      }
       Object value = message.getField(field);
       json.add(
           field.getJsonName(),

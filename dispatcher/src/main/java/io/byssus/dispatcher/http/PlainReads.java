@@ -3,6 +3,7 @@ package io.byssus.dispatcher.http;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
@@ -40,6 +41,7 @@ final class PlainReads {
   /** The content type never depends on the value or its writer, so a browser cannot run it. */
   private static void respond(PlainCall call, GetResponse response) {
     HttpExchange exchange = call.exchange();
+    addResultAge(exchange, response.getContext());
     if (!response.hasRecord()) {
       String message = call.parameters().namespace() + " has no record with this key";
       ConnectErrors.respond(
@@ -55,6 +57,13 @@ final class PlainReads {
       exchange.respond(HttpResponseStatus.NOT_MODIFIED, type, ByteString.EMPTY);
     } else {
       exchange.respond(HttpResponseStatus.OK, type, response.getRecord().getValue());
+    }
+  }
+
+  private static void addResultAge(HttpExchange exchange, Message read) {
+    FieldDescriptor age = read.getDescriptorForType().findFieldByName(PlainJson.RESULT_AGE);
+    if (age != null && read.hasField(age)) {
+      exchange.responseHeaders().set("x-byssus-result-age-ms", read.getField(age));
     }
   }
 
@@ -93,7 +102,11 @@ final class PlainReads {
     var request = MultiScanRequest.newBuilder().setNamespace(given.namespace()).addScans(scan);
     call.read(
         id -> request.setOptions(options(given, id)).build(),
-        response -> respondWithoutTag(call, page(((MultiScanResponse) response).getResults(0))));
+        response -> {
+          ScanResult result = ((MultiScanResponse) response).getResults(0);
+          addResultAge(call.exchange(), result.getPage().getContext());
+          respondWithoutTag(call, page(result));
+        });
   }
 
   private static ByteString pageToken(PlainParameters given) {
@@ -140,7 +153,10 @@ final class PlainReads {
                     .setField(PlainCall.field(request, "namespace_id"), id)
                     .setField(PlainCall.field(request, "linearizable"), true)
                     .build(),
-        response -> respondWithoutTag(call, PlainJson.of(response, call.route().jsonFields())));
+        response -> {
+          addResultAge(call.exchange(), response);
+          respondWithoutTag(call, PlainJson.of(response, call.route().jsonFields()));
+        });
   }
 
   private static ReadOptions options(PlainParameters given, int awaitedId) {

@@ -20,10 +20,12 @@ final class ReadAges {
     if (ms <= 0) {
       return answer;
     }
-    ReadContext context = answer.getContext();
-    return answer.toBuilder()
-        .setContext(context.toBuilder().setAgeMs(context.getAgeMs() + ms))
-        .build();
+    ReadContext.Builder context = answer.getContext().toBuilder();
+    context.setAgeMs(context.getAgeMs() + ms);
+    if (context.hasResultAgeMs()) {
+      context.setResultAgeMs(context.getResultAgeMs() + ms);
+    }
+    return answer.toBuilder().setContext(context).build();
   }
 
   /**

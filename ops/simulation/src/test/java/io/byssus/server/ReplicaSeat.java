@@ -128,7 +128,7 @@ public final class ReplicaSeat {
         fault == Fault.AGE_FROM_START
             ? replica.nanoTime().getAsLong() - replica.report().getBehindMs() * 1_000_000
             : replica.atEndNanos();
-    return replica.context(seenPosition, provenNanos.orElse(freshNanos));
+    return replica.context(seenPosition, provenNanos.orElse(freshNanos)).build();
   }
 
   /** See {@link Replica#logTimeMillis}. */

@@ -7,6 +7,7 @@ import io.byssus.changes.verify.Verification;
 import io.byssus.changes.verify.VerificationSchedule;
 import io.byssus.changes.verify.VerificationSpec;
 import io.byssus.definitions.DefinitionKind;
+import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.DispatcherContext;
 import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.OperationTask;
@@ -84,6 +85,11 @@ public final class ChangesFamily implements TableFamily {
     return task.kind().equals(Verification.KIND) && isOf(SinkKind.KIND, generation)
         ? Verification.run(task, generation, context)
         : TableFamily.super.operate(task, generation, context);
+  }
+
+  @Override
+  public boolean hasFlow(DefinitionName definition) {
+    return definition.kind().equals(SinkKind.KIND.name());
   }
 
   @Override

@@ -7,20 +7,25 @@ import io.byssus.definitions.family.Ownership;
 import io.byssus.definitions.family.Plugins;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.model.ByssusException;
+import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.internal.v1.Cluster;
 import io.byssus.replayer.connect.ConnectHost;
 import io.byssus.replayer.connect.ConnectSettings;
 import io.byssus.replayer.connect.ConnectorName;
 import io.byssus.replayer.connect.ConnectorState;
 import io.byssus.replayer.connect.SecretFiles;
+import io.byssus.replayer.freshness.FreshnessLoop;
 import io.byssus.replayer.guard.ProcessGuard;
 import io.byssus.runtime.Readiness;
 import io.byssus.runtime.ServiceLoop;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -65,6 +70,7 @@ final class DefinitionLoop implements AutoCloseable {
       ClientHost client,
       LocalPlacement placement,
       GenerationHost generations,
+      FreshnessLoop freshness,
       ProcessGuard guard,
       OperationHost operations,
       ConnectHost connect,
@@ -143,6 +149,7 @@ final class DefinitionLoop implements AutoCloseable {
             parts.placement()::hosting,
             generation ->
                 context(name, client.get(), generation, parts.guard().of(generation.number())));
+    followFreshness(fenced ? List.of() : listing.generations(), name, client.get());
     parts
         .operations()
         .knows(
@@ -162,6 +169,36 @@ final class DefinitionLoop implements AutoCloseable {
       parts.connect().want(settings(name), parts.generations().connectors());
     }
     parts.readiness().ready();
+  }
+
+  private void followFreshness(
+      List<ReadGeneration> generations, String clusterName, ByssusClient client) {
+    Set<Integer> existing = new HashSet<>();
+    Set<Integer> read = new HashSet<>();
+    for (ReadGeneration one : generations) {
+      existing.add(one.number());
+      if (one.generation().state() == GenerationState.SERVING) {
+        read.addAll(one.generation().inputs().values());
+      }
+    }
+    List<FreshnessLoop.Subject> subjects = new ArrayList<>();
+    for (ReadGeneration one : generations) {
+      GenerationState state = one.generation().state();
+      Hosting hosting = parts.placement().hosting(one);
+      // A kept generation matters until its readers have switched too.
+      boolean serves =
+          state == GenerationState.SERVING
+              || (state == GenerationState.KEPT && read.contains(one.number()));
+      if (serves && hosting != Hosting.NONE && !one.frozen() && one.family().isPresent()) {
+        subjects.add(
+            new FreshnessLoop.Subject(
+                one.generation(),
+                one.family().get(),
+                hosting == Hosting.PRIMARY,
+                () -> context(clusterName, client, one, parts.guard().of(one.number()))));
+      }
+    }
+    parts.freshness().follow(subjects, existing);
   }
 
   private void list(Lineage lineage) {

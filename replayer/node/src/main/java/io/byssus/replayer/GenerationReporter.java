@@ -48,7 +48,7 @@ final class GenerationReporter {
             .setRemoved(now.removed())
             .putAllAlertLimits(read.settings().alertLimits());
     if (paused && !now.runs() && !read.removing()) {
-      report.addAllParts(beforePause.parts(System.nanoTime()));
+      report.addAllParts(beforePause.parts());
     }
     Optional<StepFailure> problem = now.problem();
     try {

@@ -7,6 +7,7 @@ import io.byssus.definitions.family.Family;
 import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.replayer.connect.ConnectHost;
 import io.byssus.replayer.connect.WorkerCallService;
+import io.byssus.replayer.freshness.FreshnessLoop;
 import io.byssus.replayer.guard.ProcessGuard;
 import io.byssus.replayer.sleep.SleepHost;
 import io.byssus.runtime.ForwardRequestId;
@@ -60,6 +61,7 @@ final class ReplayerAssembly implements NodeRuntime.Assembly {
                 new SleepHost(config.sleepAfter(), this::stepGenerations),
                 guard),
             metrics);
+    FreshnessLoop freshness = node.closeAtStop("freshness", new FreshnessLoop(metrics));
     OperationHost operations = node.closeAtStop("operations", new OperationHost());
     definitions =
         new DefinitionLoop(
@@ -70,6 +72,7 @@ final class ReplayerAssembly implements NodeRuntime.Assembly {
                 client,
                 placement,
                 generations,
+                freshness,
                 guard,
                 operations,
                 connect,
@@ -85,13 +88,15 @@ final class ReplayerAssembly implements NodeRuntime.Assembly {
                 placement.addTo(
                     heartbeat
                         .setDefinitionsRevision(definitions.followed())
-                        .addAllGenerations(generations.reports())
+                        .addAllGenerations(
+                            generations.reports().stream().map(freshness::addTo).toList())
                         .addAllOperations(operations.reports())),
             answer -> {
               if (placement.follow(answer)) {
                 definitions.wakeUp();
               }
               definitions.changedTo(answer.getDefinitionsRevision());
+              freshness.accept(answer.getFreshnessMap());
               operations.follow(answer.getOperationsList());
             });
     // Only the response to a heartbeat shows whether the definitions have changed.

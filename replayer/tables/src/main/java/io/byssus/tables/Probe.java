@@ -41,9 +41,8 @@ public record Probe(String id, List<Table> tables, boolean passive) {
    * @param heldBy why the probe is incomplete; empty if it is complete
    * @param positions the end of the database's log in each notation. A complete response has none
    *     if the source is not a SQL database.
-   * @param heldTable the number of the probe's table that holds it, from 1; 0 if none does
    */
-  public record Response(String id, String heldBy, List<String> positions, int heldTable) {}
+  public record Response(String id, String heldBy, List<String> positions) {}
 
   /** The record that sends this probe to a source. */
   public ProducerRecord<byte[], byte[]> record(ChangeTopics source) {
@@ -52,18 +51,12 @@ public record Probe(String id, List<Table> tables, boolean passive) {
 
   /** The final response. */
   public Response complete(List<String> positions) {
-    return new Response(id, "", positions, 0);
+    return new Response(id, "", positions);
   }
 
   /** An interim response, which names the obstacle. */
   public Response held(String reason) {
-    return new Response(id, reason, List.of(), 0);
-  }
-
-  /** An interim response for an obstacle that concerns one of the probe's tables. */
-  public Response held(String reason, TableName table) {
-    int index = tables.stream().map(Table::name).toList().indexOf(table);
-    return new Response(id, reason, List.of(), index + 1);
+    return new Response(id, reason, List.of());
   }
 
   /**

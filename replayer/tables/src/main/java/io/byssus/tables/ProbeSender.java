@@ -38,7 +38,6 @@ public final class ProbeSender implements AutoCloseable {
     final Probe probe;
     long sendAt = System.nanoTime();
     String heldBy = SILENT;
-    int heldTable;
 
     Open(Probe probe) {
       this.probe = probe;
@@ -86,7 +85,6 @@ public final class ProbeSender implements AutoCloseable {
           (source, one) -> {
             if (one.probe.id().equals(response.id())) {
               one.heldBy = response.heldBy();
-              one.heldTable = response.heldTable();
               if (one.heldBy.isEmpty()) {
                 complete.put(source, response.positions());
               }
@@ -104,21 +102,9 @@ public final class ProbeSender implements AutoCloseable {
     }
   }
 
-  /** The offset up to which a source's responses are read. */
-  public long position(ChangeTopics source) {
-    return responses.position(new TopicPartition(source.positions(), 0));
-  }
-
   /** Describes why a source's probe is incomplete; empty if it has none. */
   public Optional<String> heldBy(ChangeTopics source) {
     return Optional.ofNullable(open.get(source)).map(one -> held(source, one.heldBy));
-  }
-
-  /** The table for which a source's probe is incomplete; empty if the cause is another. */
-  public Optional<TableName> heldTable(ChangeTopics source) {
-    return Optional.ofNullable(open.get(source))
-        .filter(one -> one.heldTable > 0)
-        .map(one -> one.probe.tables().get(one.heldTable - 1).name());
   }
 
   private static String held(ChangeTopics source, String reason) {

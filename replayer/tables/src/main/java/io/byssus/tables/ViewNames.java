@@ -72,8 +72,8 @@ public record ViewNames(String cluster, String view, int generation) {
     return prefix() + "sink";
   }
 
-  /** The group whose offsets only store how fresh the view is. It has no members. */
-  public String freshness() {
+  /** The group in whose offsets release 4 stored the freshness. It is only removed. */
+  private String freshness() {
     return prefix() + "freshness";
   }
 

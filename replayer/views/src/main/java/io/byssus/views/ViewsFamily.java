@@ -6,13 +6,11 @@ import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.OperationTask;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
-import io.byssus.definitions.family.SleepingGeneration;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.flow.FlowContext;
 import io.byssus.tables.flow.GenerationFlow;
 import io.byssus.tables.flow.TableFamily;
 import io.byssus.views.pipeline.ViewFlow;
-import io.byssus.views.run.SleepingViews;
 import io.byssus.views.run.ViewExplanation;
 import io.byssus.views.run.ViewRun;
 import io.byssus.views.run.ViewVerification;
@@ -20,12 +18,9 @@ import io.byssus.views.service.ViewService;
 import io.byssus.views.spec.ViewSpec;
 import io.grpc.BindableService;
 import java.util.List;
-import java.util.Optional;
 
 /** Registers materialised views. */
 public final class ViewsFamily implements TableFamily {
-  private final SleepingViews sleeping = new SleepingViews();
-
   @Override
   public List<DefinitionKind<?>> kinds() {
     return List.of(ViewSpec.KIND);
@@ -38,18 +33,12 @@ public final class ViewsFamily implements TableFamily {
 
   @Override
   public GenerationRun start(RunnableGeneration generation, ReplayerContext context) {
-    return ViewRun.start(generation, context, sleeping);
+    return ViewRun.start(generation, context);
   }
 
   @Override
   public boolean canSleep(RunnableGeneration generation) {
     return true;
-  }
-
-  @Override
-  public Optional<GenerationRun> monitorSleep(
-      SleepingGeneration generation, ReplayerContext context) {
-    return sleeping.add(generation, context);
   }
 
   @Override

@@ -31,6 +31,8 @@ final class MultiRead<R, S> {
 
   /** What is read of one shard. */
   interface OfShard<R, S> {
+    int namespaceId();
+
     ShardView view();
 
     /** How many things are read. */
@@ -115,7 +117,7 @@ final class MultiRead<R, S> {
       for (int i = 0; i < asked.size(); i++) {
         results.add(asked.read(shard, i, this::take));
       }
-      return asked.results(results, Optional.of(held.context()));
+      return asked.results(results, Optional.of(held.context(asked.namespaceId())));
     }
 
     private boolean take(int recordBytes) {

@@ -20,6 +20,11 @@ final class NamespaceWalk implements RecordWalk<ShardScanNamespaceResponse> {
   }
 
   @Override
+  public int namespaceId() {
+    return request.getNamespaceId();
+  }
+
+  @Override
   public ShardScan begin(Shard shard) {
     return shard.scanNamespace(
         request.getNamespaceId(),

@@ -6,6 +6,7 @@ import io.byssus.proto.internal.v1.ShardView;
 import io.byssus.proto.kv.v1.Consistency;
 import io.byssus.runtime.FaultPoint;
 import io.byssus.storage.Shard;
+import java.time.Clock;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +28,7 @@ final class ReadViews {
 
   private final ReadWaits waits;
   private final Barriers barriers;
+  private final ResultTimes results = new ResultTimes(Clock.systemUTC()::millis);
 
   ReadViews(ReadWaits waits, Barriers barriers) {
     this.waits = waits;
@@ -35,6 +37,11 @@ final class ReadViews {
 
   ReadWaits waits() {
     return waits;
+  }
+
+  /** The freshness with which reads of definitions' results are marked. */
+  ResultTimes results() {
+    return results;
   }
 
   /**
@@ -224,11 +231,11 @@ final class ReadViews {
                     : awaitBounded(replica, ageNanos, later));
   }
 
-  private static ReadableReplica proven(Replica replica, long momentNanos) {
-    return new ReadableReplica(replica, OptionalLong.of(momentNanos));
+  private ReadableReplica proven(Replica replica, long momentNanos) {
+    return new ReadableReplica(replica, OptionalLong.of(momentNanos), results);
   }
 
-  private static ReadableReplica unproven(Replica replica) {
-    return new ReadableReplica(replica, OptionalLong.empty());
+  private ReadableReplica unproven(Replica replica) {
+    return new ReadableReplica(replica, OptionalLong.empty(), results);
   }
 }

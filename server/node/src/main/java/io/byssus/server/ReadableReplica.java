@@ -11,7 +11,7 @@ import java.util.OptionalLong;
  * @param provenNanos the moment, of the replica's clock, before which a barrier has proven it to
  *     lack no write; empty where the read's level asks for no proof
  */
-record ReadableReplica(Replica replica, OptionalLong provenNanos) {
+record ReadableReplica(Replica replica, OptionalLong provenNanos, ResultTimes results) {
   /** The shard, to read from. */
   Shard shard() {
     return replica.open();
@@ -20,7 +20,7 @@ record ReadableReplica(Replica replica, OptionalLong provenNanos) {
   /** What the replica holds now. To be taken before reading: it comes on while it is read. */
   Held held() {
     long freshNanos = provenNanos.orElseGet(replica::atEndNanos);
-    return new Held(replica, replica.open().appliedPosition(), freshNanos);
+    return new Held(replica, replica.open().appliedPosition(), freshNanos, results);
   }
 
   /**
@@ -29,10 +29,15 @@ record ReadableReplica(Replica replica, OptionalLong provenNanos) {
    * @param position what was applied
    * @param freshNanos the moment, of the replica's clock, before which it lacked no write
    */
-  record Held(Replica replica, long position, long freshNanos) {
+  record Held(Replica replica, long position, long freshNanos, ResultTimes results) {
     /** What an answer is worth that was read just before. */
-    ReadContext context() {
-      return replica.context(position, freshNanos);
+    ReadContext context(int namespaceId) {
+      ReadContext.Builder context = replica.context(position, freshNanos);
+      long resultAgeMs = results.ageMs(namespaceId, freshNanos);
+      if (resultAgeMs != ResultTimes.UNKNOWN) {
+        context.setResultAgeMs(resultAgeMs);
+      }
+      return context.build();
     }
   }
 }

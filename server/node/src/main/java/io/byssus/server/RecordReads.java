@@ -16,6 +16,7 @@ import io.byssus.proto.internal.v1.WriteOutcome;
 import io.byssus.proto.kv.v1.Deleted;
 import io.byssus.proto.kv.v1.GetResponse;
 import io.byssus.proto.kv.v1.Key;
+import io.byssus.proto.kv.v1.ReadContext;
 import io.byssus.proto.kv.v1.Record;
 import io.byssus.proto.kv.v1.RecordVersion;
 import io.byssus.proto.kv.v1.WriterStamp;
@@ -47,7 +48,7 @@ final class RecordReads {
         request.getAtVersion() == 0
             ? shard.get(namespaceId, partitionKey, key.getSortKey())
             : shard.get(namespaceId, partitionKey, key.getSortKey(), request.getAtVersion());
-    return answer(held, found);
+    return answer(held.context(namespaceId), found);
   }
 
   /** The same without reading from disk; empty where that does not do. */
@@ -60,13 +61,15 @@ final class RecordReads {
     ReadableReplica.Held held = readable.held();
     MemoryRead read =
         shard.getFromMemory(request.getNamespaceId(), key.getPartitionKey(), key.getSortKey());
-    return read.known() ? Optional.of(answer(held, read.record())) : Optional.empty();
+    return read.known()
+        ? Optional.of(answer(held.context(request.getNamespaceId()), read.record()))
+        : Optional.empty();
   }
 
-  private static GetResponse answer(ReadableReplica.Held held, Optional<StoredRecord> found) {
+  private static GetResponse answer(ReadContext context, Optional<StoredRecord> found) {
     GetResponse.Builder answer = GetResponse.newBuilder();
     found.ifPresent(record -> answer.setRecord(encode(record)));
-    return answer.setContext(held.context()).build();
+    return answer.setContext(context).build();
   }
 
   static Record encode(StoredRecord record) {
@@ -93,7 +96,9 @@ final class RecordReads {
                 request.getLimit(),
                 Limits.MAX_RESPONSE_BYTES));
     ShardListVersionsResponse.Builder answer =
-        ShardListVersionsResponse.newBuilder().setEnd(list.end()).setContext(held.context());
+        ShardListVersionsResponse.newBuilder()
+            .setEnd(list.end())
+            .setContext(held.context(request.getNamespaceId()));
     list.versions().forEach(version -> answer.addVersions(encode(version)));
     return answer.build();
   }

@@ -157,7 +157,7 @@ final class RecordStream<T> {
         if (isOver()) {
           return;
         }
-        T piece = walk.piece(scan.isEnd(), held.context());
+        T piece = walk.piece(scan.isEnd(), held.context(walk.namespaceId()));
         sending.accept(piece);
         caller.onNext(piece);
         if (scan.isEnd() || limitReached()) {

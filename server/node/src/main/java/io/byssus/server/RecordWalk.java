@@ -10,6 +10,9 @@ import io.byssus.storage.ShardScan;
  * @param <T> a piece of the stream
  */
 interface RecordWalk<T> {
+  /** The namespace that is read. */
+  int namespaceId();
+
   /** Begins to read. */
   ShardScan begin(Shard shard);
 

@@ -306,14 +306,13 @@ final class Replica implements ReplayTarget {
    * @param seenPosition what was applied before it was read
    * @param freshNanos up to when, by the replica's clock, it lacked no write as the reading began
    */
-  ReadContext context(long seenPosition, long freshNanos) {
+  ReadContext.Builder context(long seenPosition, long freshNanos) {
     answers.increment();
     return ReadContext.newBuilder()
         .setShard(number)
         .setPosition(open().ceilingPosition())
         .setSeenPosition(seenPosition)
-        .setAgeMs(Math.max(0, nanoTime.getAsLong() - freshNanos) / 1_000_000)
-        .build();
+        .setAgeMs(Math.max(0, nanoTime.getAsLong() - freshNanos) / 1_000_000);
   }
 
   ReplicaState state() {

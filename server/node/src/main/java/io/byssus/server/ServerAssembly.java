@@ -194,6 +194,7 @@ final class ServerAssembly implements NodeRuntime.Assembly {
             },
             answer -> {
               quotas.answered(answer);
+              views.results().accept(answer.getResultsAsOfMsMap(), System.nanoTime());
               snapshots.answered(answer);
               digests.answered(answer);
               restores.answered(answer);

@@ -32,6 +32,11 @@ final class SortKeyWalk implements RecordWalk<ShardScanResponse> {
   }
 
   @Override
+  public int namespaceId() {
+    return request.getNamespaceId();
+  }
+
+  @Override
   public ShardScan begin(Shard shard) {
     return begin(shard, request.getNamespaceId(), request);
   }

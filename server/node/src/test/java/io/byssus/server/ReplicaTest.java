@@ -24,6 +24,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -201,12 +202,21 @@ class ReplicaTest {
     openShard();
     replica.logEnd(0, nanos.get());
     pass(Duration.ofSeconds(5));
-    ReadableReplica.Held held = new ReadableReplica(replica, OptionalLong.empty()).held();
+    var results = new ResultTimes(() -> 20_000);
+    results.accept(Map.of(7, 12_000L), nanos.get() - Duration.ofSeconds(6).toNanos());
+    results.accept(Map.of(7, 19_000L, 8, 19_000L), nanos.get());
+    ReadableReplica.Held held = new ReadableReplica(replica, OptionalLong.empty(), results).held();
     // The replica catches up while it is being read.
     applyStart();
     replica.logEnd(1, nanos.get());
     assertEquals(0, replica.ageMillis());
-    assertEquals(5_000, held.context().getAgeMs());
+    assertEquals(5_000, held.context(7).getAgeMs());
+    // It may have lacked the writes that the second report covers.
+    assertEquals(8_000, held.context(7).getResultAgeMs());
+    assertFalse(held.context(8).hasResultAgeMs());
+    var caughtUp = new ReadableReplica(replica, OptionalLong.empty(), results).held();
+    assertEquals(1_000, caughtUp.context(7).getResultAgeMs());
+    assertFalse(caughtUp.context(9).hasResultAgeMs());
   }
 
   @Test

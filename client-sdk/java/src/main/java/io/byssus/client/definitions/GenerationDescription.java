@@ -26,6 +26,8 @@ import java.util.Optional;
  * @param types empty if it was created before cluster format 5, and computes without types
  * @param firstServed when its results were first served; empty if that has not happened, or was not
  *     recorded
+ * @param freshness how current its results are. Empty in a listing, during the first build, for a
+ *     kind without results, or if no replayer has reported it
  */
 public record GenerationDescription(
     int number,
@@ -40,7 +42,8 @@ public record GenerationDescription(
     Optional<String> author,
     Optional<String> failure,
     Optional<Types> types,
-    Optional<Instant> firstServed) {
+    Optional<Instant> firstServed,
+    Optional<Freshness> freshness) {
   /**
    * The types with which a generation computes, as JSON objects. Both are empty until a replayer
    * has determined them, and for a definition that needs none.
@@ -105,6 +108,7 @@ public record GenerationDescription(
         frozen,
         author,
         failure,
+        Optional.empty(),
         Optional.empty(),
         Optional.empty());
   }

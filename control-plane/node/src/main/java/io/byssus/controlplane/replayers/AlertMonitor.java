@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntToLongFunction;
 
 /**
  * Compares serving generations with the limits of their definitions, and exports both. One instance
@@ -28,14 +29,17 @@ import java.util.concurrent.TimeUnit;
  */
 final class AlertMonitor implements AutoCloseable {
   private final MeterRegistry registry;
+  private final IntToLongFunction stalenessMs;
   private final Map<Id, Check> checks = new HashMap<>();
   private volatile Map<Integer, String> breaches = Map.of();
   private boolean closed;
 
   private record Id(String kind, String name, Alert alert) {}
 
-  AlertMonitor(MeterRegistry registry) {
+  /** {@code stalenessMs} returns the age of a generation's results. */
+  AlertMonitor(MeterRegistry registry, IntToLongFunction stalenessMs) {
     this.registry = registry;
+    this.stalenessMs = stalenessMs;
   }
 
   synchronized void update(
@@ -68,8 +72,9 @@ final class AlertMonitor implements AutoCloseable {
             removed.remove(id);
             Check check =
                 checks.computeIfAbsent(id, absent -> new Check(id, source, nowNanos, registry));
+            long ageMs = stalenessMs.applyAsLong(generation.getNumber());
             check
-                .update(limit.orElse(check.limit), all, parts, nowNanos)
+                .update(limit.orElse(check.limit), all, parts, ageMs, nowNanos)
                 .ifPresent(
                     text -> found.merge(generation.getNumber(), text, (a, b) -> a + "; " + b));
           }
@@ -129,9 +134,13 @@ final class AlertMonitor implements AutoCloseable {
 
     /** Returns the description of a breach. */
     Optional<String> update(
-        long newLimit, List<GenerationReport> reports, List<PartStatus> parts, long nowNanos) {
+        long newLimit,
+        List<GenerationReport> reports,
+        List<PartStatus> parts,
+        long stalenessMs,
+        long nowNanos) {
       limit = newLimit;
-      value = measure(reports, parts, nowNanos);
+      value = measure(reports, parts, stalenessMs, nowNanos);
       if (value <= limit) {
         lastWithinNanos = nowNanos;
         return Optional.empty();
@@ -143,7 +152,7 @@ final class AlertMonitor implements AutoCloseable {
           switch (alert) {
             case LAG -> "%d records are waiting, and maxLag is %d".formatted(value, limit);
             case STALENESS ->
-                "it is %d s behind its database, and maxStaleness is %d s".formatted(value, limit);
+                "it is %d s behind its sources, and maxStaleness is %d s".formatted(value, limit);
             case SILENCE ->
                 "it has processed no input for %d s, and maxSilence is %d s"
                     .formatted(value, limit);
@@ -159,7 +168,8 @@ final class AlertMonitor implements AutoCloseable {
       return parts.stream().mapToLong(PartStatus::getLagMs).reduce(stoppedMs, Math::max);
     }
 
-    private long measure(List<GenerationReport> reports, List<PartStatus> parts, long nowNanos) {
+    private long measure(
+        List<GenerationReport> reports, List<PartStatus> parts, long stalenessMs, long nowNanos) {
       if (parts.stream().anyMatch(part -> part.getRecordsPerSecond() > 0)) {
         lastInputNanos = nowNanos;
       }
@@ -168,13 +178,7 @@ final class AlertMonitor implements AutoCloseable {
       }
       return switch (alert) {
         case LAG -> InputProgress.of(parts).lagRecords();
-        case STALENESS ->
-            parts.stream()
-                    .filter(PartStatus::hasStalenessMs)
-                    .mapToLong(PartStatus::getStalenessMs)
-                    .min()
-                    .orElseGet(() -> captureLagMs(parts, nowNanos))
-                / 1_000;
+        case STALENESS -> Math.max(stalenessMs, captureLagMs(parts, nowNanos)) / 1_000;
         case SILENCE -> TimeUnit.NANOSECONDS.toSeconds(nowNanos - lastInputNanos);
         case DEAD_LETTERS ->
             reports.stream().mapToLong(GenerationReport::getRecentDeadLetters).sum();

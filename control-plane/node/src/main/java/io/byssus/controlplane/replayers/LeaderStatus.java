@@ -116,6 +116,9 @@ final class LeaderStatus {
             .ifPresent(
                 why -> add(generation, failing("input", Role.NOTICE, Reason.AWAITING_INPUT, why)));
       }
+      if (stored.getState() != GenerationState.BUILDING) {
+        work.freshness(stored.getNumber()).ifPresent(generation::setFreshness);
+      }
       addReports(generation, reports.status(key.kind(), stored.getNumber()));
     }
     return whole.build();

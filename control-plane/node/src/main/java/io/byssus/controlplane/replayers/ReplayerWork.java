@@ -11,6 +11,7 @@ import io.byssus.controlplane.state.GenerationReports;
 import io.byssus.controlplane.state.OperationPlanner;
 import io.byssus.model.Formats;
 import io.byssus.proto.admin.v1.NodeRole;
+import io.byssus.proto.definitions.v1.Freshness;
 import io.byssus.proto.definitions.v1.GenerationProblem;
 import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.proto.internal.v1.GenerationReport;
@@ -40,6 +41,7 @@ public final class ReplayerWork implements LeaderTask {
   private final GenerationPlanner generations;
   private final StopDetector stops = new StopDetector();
   private final ProblemDetector problems = new ProblemDetector();
+  private final FreshnessBoard freshness;
   private final AlertMonitor alerts;
   private final ReplayerPlacement placement;
 
@@ -55,7 +57,8 @@ public final class ReplayerWork implements LeaderTask {
       Duration keep,
       Predicate<ControlPlaneState> mayBeClone,
       MeterRegistry registry) {
-    this.alerts = new AlertMonitor(registry);
+    this.freshness = new FreshnessBoard(registry, term::millis);
+    this.alerts = new AlertMonitor(registry, freshness::stalenessMs);
     this.term = term;
     this.placement = new ReplayerPlacement(term);
     this.mayBeClone = mayBeClone;
@@ -91,6 +94,11 @@ public final class ReplayerWork implements LeaderTask {
         .toList();
   }
 
+  /** A generation's freshness; empty if no replayer has reported it in this term. */
+  Optional<Freshness> freshness(int generation) {
+    return freshness.of(generation);
+  }
+
   /** Whether every replayer has reported, and none of them may run a generation. */
   boolean hasNoEligibleReplayer(
       ControlPlaneState state, int generation, GenerationReports reports) {
@@ -105,6 +113,7 @@ public final class ReplayerWork implements LeaderTask {
   @Override
   public void close() {
     alerts.close();
+    freshness.close();
   }
 
   @Override
@@ -117,6 +126,9 @@ public final class ReplayerWork implements LeaderTask {
       beat.response()
           .setDefinitionsRevision(waits ? NOT_LISTED : beat.state().definitions().revision());
       placement.heartbeat(beat, () -> generations(term.state()));
+      freshness.exchange(beat.request().getGenerationsList(), beat.response());
+    } else if (beat.node().getRole() == NodeRole.SERVER) {
+      freshness.addNamespaces(beat.response());
     }
   }
 
@@ -127,6 +139,7 @@ public final class ReplayerWork implements LeaderTask {
     stops.update(
         state.definitions().all(), reports, Lineage.of(state.image()).fenced(), term.nanos());
     problems.update(state.definitions().all(), reports, term.nanos());
+    freshness.update(state.definitions().all(), state.image());
     alerts.update(state.definitions().all(), reports, term.nanos());
     List<ControlCommand> plan = new ArrayList<>(generations.plan(state, nowMs, reports));
     plan.addAll(

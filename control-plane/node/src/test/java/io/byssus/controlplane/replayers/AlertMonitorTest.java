@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 
 final class AlertMonitorTest {
   private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
-  private final AlertMonitor monitor = new AlertMonitor(registry);
+  private long stalenessMs;
+  private final AlertMonitor monitor = new AlertMonitor(registry, generation -> stalenessMs);
   private final GenerationReport.Builder report = GenerationReport.newBuilder().setGeneration(1);
 
   private String kind = "View";
@@ -69,12 +70,13 @@ final class AlertMonitorTest {
         .putAlertLimits("maxStaleness", 20)
         .putAlertLimits("maxDeadLetters", 1)
         .setRecentDeadLetters(1);
+    stalenessMs = 21_000;
     assertEquals(
-        "it is 21 s behind its database, and maxStaleness is 20 s; it wrote 2 dead letter(s) in the"
+        "it is 21 s behind its sources, and maxStaleness is 20 s; it wrote 2 dead letter(s) in the"
             + " last hour, and maxDeadLetters is 1",
-        at(0, part("documents").setStalenessMs(90_000), part("documents").setStalenessMs(21_000)));
+        at(0, part("documents"), part("documents")));
     report.clearAlertLimits();
-    assertEquals("", at(1, part("documents").setStalenessMs(90_000)));
+    assertEquals("", at(1, part("documents")));
     assertEquals(List.of(), registry.getMeters());
   }
 
@@ -86,7 +88,7 @@ final class AlertMonitorTest {
     assertEquals("", at(0, idle));
     assertEquals("", at(100, idle));
     assertEquals(
-        "it is 21 s behind its database, and maxStaleness is 20 s",
+        "it is 21 s behind its sources, and maxStaleness is 20 s",
         at(121, part("capture").setLagMs(0)));
     assertEquals("", at(122, idle));
   }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
 import io.byssus.client.definitions.AppliedDefinition;
 import io.byssus.client.definitions.DefinitionDescription;
+import io.byssus.client.definitions.Freshness;
 import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.client.definitions.GenerationInput;
 import io.byssus.client.definitions.PartDescription;
@@ -56,6 +57,12 @@ final class DefinitionJson {
     }
   }
 
+  private static void put(ObjectNode object, Freshness freshness) {
+    object.put("as_of", freshness.asOf().map(Object::toString).orElse(null));
+    object.put("staleness_seconds", freshness.staleness().toMillis() / 1e3);
+    freshness.heldBy().ifPresent(obstacle -> object.put("held_by", obstacle));
+  }
+
   private static ObjectNode generation(GenerationDescription generation) {
     ObjectNode object = JsonNodeFactory.instance.objectNode();
     object.put("generation", generation.number());
@@ -66,6 +73,7 @@ final class DefinitionJson {
     object.put("applied", generation.applied().toString());
     generation.author().ifPresent(author -> object.put("author", author));
     generation.keptUntil().ifPresent(until -> object.put("kept_until", until.toString()));
+    generation.freshness().ifPresent(known -> put(object.putObject("freshness"), known));
     ArrayNode inputs = object.putArray("inputs");
     generation.inputs().forEach(input -> inputs.add(input(input)));
     ObjectNode namespaces = object.putObject("namespaces");

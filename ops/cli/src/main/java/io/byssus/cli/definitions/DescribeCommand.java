@@ -9,6 +9,7 @@ import io.byssus.cli.text.Table;
 import io.byssus.cli.text.TextDiff;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.definitions.DefinitionDescription;
+import io.byssus.client.definitions.Freshness;
 import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.client.definitions.GenerationState;
 import io.byssus.client.definitions.PartDescription;
@@ -21,6 +22,7 @@ import io.byssus.runtime.config.ConfigException;
 import io.byssus.tables.types.StoredTypes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -86,6 +88,13 @@ public final class DescribeCommand extends ClientCommand {
     section("", found.current().stream().flatMap(one -> partitions(found.kind(), one)).toList());
     section("", FrozenText.isFrozen(found) ? List.of(FrozenText.NOTICE) : List.of());
     section("", FrozenText.pauseNotice(found).stream().toList());
+    section(
+        "",
+        found
+            .serving()
+            .flatMap(GenerationDescription::freshness)
+            .map(DescribeCommand::freshness)
+            .orElse(List.of()));
     section("", parts(found));
     section("", namespaces(found));
     section("", columns(found));
@@ -133,6 +142,18 @@ public final class DescribeCommand extends ClientCommand {
       // The cluster may run a later release, whose settings this command cannot read.
       return OptionalInt.empty();
     }
+  }
+
+  private static List<String> freshness(Freshness freshness) {
+    String age = String.format(Locale.ROOT, "%.1f s", freshness.staleness().toMillis() / 1e3);
+    String time =
+        freshness
+            .asOf()
+            .map(asOf -> "up to date as of %s (%s ago)".formatted(asOf, age))
+            .orElse("unknown for " + age);
+    return Stream.concat(
+            Stream.of("freshness: " + time), freshness.heldBy().map(why -> "  " + why).stream())
+        .toList();
   }
 
   private static List<String> authors(DefinitionDescription found) {

@@ -28,7 +28,8 @@ final class RecordMapping {
               "base64",
               "shard",
               "position",
-              "age_ms"));
+              "age_ms",
+              "result_age_ms"));
 
   private final Columns columns;
   private final Optional<ConflictRule> rule;

@@ -35,6 +35,7 @@ public final class RecordJson {
     object.put("shard", record.shard());
     object.put("position", record.position().toString());
     object.put("age_ms", record.age().toMillis());
+    record.resultAge().ifPresent(age -> object.put("result_age_ms", age.toMillis()));
     return object;
   }
 

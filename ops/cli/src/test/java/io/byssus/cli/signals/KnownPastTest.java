@@ -55,7 +55,8 @@ final class KnownPastTest {
             Optional.empty(),
             Optional.empty(),
             Optional.of(new GenerationDescription.Types("", "")).filter(any -> typed),
-            Optional.of(Instant.ofEpochMilli(servedMs))));
+            Optional.of(Instant.ofEpochMilli(servedMs)),
+            Optional.empty()));
     return name;
   }
 

@@ -27,7 +27,8 @@ final class ShardFollower implements AutoCloseable {
 
   private record Read(Shard shard, CompletableFuture<ChangePage> page, long startMillis) {}
 
-  private static final Duration LONG_POLL = Duration.ofSeconds(5);
+  /** An idle shard's time advances when a read ends, so this bounds the source's freshness. */
+  private static final Duration LONG_POLL = Duration.ofSeconds(2);
 
   /** Bounds the pages of all shards together. */
   private static final int MAX_BUFFERED_BYTES = 16 << 20;

@@ -1,6 +1,7 @@
 package io.byssus.changes.source;
 
 import com.google.common.collect.Lists;
+import com.google.common.collect.Sets;
 import io.byssus.changes.database.ChangeStream;
 import io.byssus.changes.database.DatabaseCheck;
 import io.byssus.clustermap.health.DefinitionHealth;
@@ -10,6 +11,7 @@ import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.definitions.v1.PartStatus.Reason;
 import io.byssus.proto.definitions.v1.PartStatus.Role;
 import io.byssus.proto.internal.v1.ConnectionCheck;
+import io.byssus.proto.internal.v1.FreshnessReport;
 import io.byssus.tables.TableName;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -69,6 +71,7 @@ final class CaptureStatus {
   private volatile long lagMillis;
   private volatile long capturedAtMillis;
   private volatile long madeAtMillis;
+  private volatile Optional<FreshnessReport> freshness = Optional.empty();
 
   private CaptureStatus() {}
 
@@ -139,6 +142,11 @@ final class CaptureStatus {
     return Set.copyOf(existing);
   }
 
+  /** The {@link #existing} tables, and those that are left out. */
+  Set<TableName> selectedTables() {
+    return Sets.union(existing, leftOut.keySet()).immutableCopy();
+  }
+
   /** The {@link #existing} tables that are not left out, by name. */
   List<TableName> capturedTables() {
     return existing.stream()
@@ -162,6 +170,16 @@ final class CaptureStatus {
   /** When the latest change of this task was made; 0 if there was none. */
   long madeAtMillis() {
     return madeAtMillis;
+  }
+
+  /** Sets the result of {@link SelfProbes}. */
+  void freshness(FreshnessReport measured) {
+    freshness = Optional.of(measured);
+  }
+
+  /** The last result of {@link SelfProbes}. */
+  Optional<FreshnessReport> freshness() {
+    return freshness;
   }
 
   /** Takes over the state of a running stream. */

@@ -66,6 +66,7 @@ public final class ChangeSourceTask extends SourceTask {
   private RequestReader requests;
   private ProbeReader probes;
   private ProbeResponder responder;
+  private SelfProbes freshness;
   private CutPlanner cuts;
   private TableCopies copies;
   private DueCopies due;
@@ -199,6 +200,7 @@ public final class ChangeSourceTask extends SourceTask {
     responder =
         new ProbeResponder(
             changes, due, status, topics::requestsEnd, requests::position, System::nanoTime);
+    freshness = new SelfProbes(changes, due, status, topics, clock::millis);
     cuts = new CutPlanner(changes, topics, due::stale, System::nanoTime);
   }
 
@@ -215,6 +217,8 @@ public final class ChangeSourceTask extends SourceTask {
       capture(Optional.empty());
       return null;
     }
+    // Kafka Connect commits the records of each poll before the next one.
+    freshness.committed();
     List<SourceRecord> records = new ArrayList<>();
     if (owing) {
       owing = false;
@@ -247,7 +251,9 @@ public final class ChangeSourceTask extends SourceTask {
       cuts.end(taken, copies.missingTables(), records);
       List<Probe> arrived = probes.poll(cuts::request);
       arrived.forEach(probe -> probe.tables().forEach(one -> due.order().prefer(one.name())));
-      responder.poll(arrived, taken).forEach(one -> out.respond(one, at(position), records));
+      freshness
+          .poll(responder, arrived, taken)
+          .forEach(one -> out.respond(one, at(position), records));
       guard.save(out, records);
       idle.update(records, arrived, progress.isLoading() || snapshots.isWaiting());
     }

@@ -161,7 +161,7 @@ final class ProbeResponder {
       // The table needs another snapshot if it is captured again.
       one.unsettled = null;
       one.requests = -1;
-      return leftOut.map(table -> one.probe.held("it cannot capture the table " + table, table));
+      return leftOut.map(table -> one.probe.held("it cannot capture the table " + table));
     }
     if (one.unsettled == null) {
       if (tables.stream().anyMatch(stream::isSkipping)) {
@@ -203,6 +203,6 @@ final class ProbeResponder {
     return tables.stream()
         .filter(waits)
         .findFirst()
-        .map(table -> probe.held(Probe.REREADING + " of the table " + table + " again", table));
+        .map(table -> probe.held(Probe.REREADING + " of the table " + table + " again"));
   }
 }

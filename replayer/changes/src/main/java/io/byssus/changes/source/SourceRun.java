@@ -126,6 +126,9 @@ public final class SourceRun implements GenerationRun {
                 report
                     .addAllParts(here.parts())
                     .setReady(here.isComplete() && predecessor.hasPassed()));
+    CaptureStatus.of(connector.get(ChangeSourceConfig.TOPICS))
+        .flatMap(CaptureStatus::freshness)
+        .ifPresent(report::setFreshness);
     if (!now.running() && !now.error().isEmpty()) {
       report.clearParts();
       report.addParts(

@@ -34,6 +34,11 @@ final class ModelTopics extends TableTopics {
   }
 
   @Override
+  String source() {
+    return "shop";
+  }
+
+  @Override
   String requests() {
     return "requests";
   }

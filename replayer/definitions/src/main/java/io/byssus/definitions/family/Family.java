@@ -82,15 +82,6 @@ public interface Family {
   }
 
   /**
-   * Starts to keep the status of a sleeping generation current. The parts that the result reports
-   * are merged into those of the same name, or added. Must not block.
-   */
-  default Optional<GenerationRun> monitorSleep(
-      SleepingGeneration sleeping, ReplayerContext context) {
-    return Optional.empty();
-  }
-
-  /**
    * Starts to monitor the outside objects of a generation that is paused, frozen or being removed.
    * Returns at once, and changes nothing.
    */

@@ -17,7 +17,6 @@ public final class WorkTopics {
   private final Set<String> deferrable = new TreeSet<>();
   private final Set<String> existing = new TreeSet<>();
   private String prefix = "";
-  private String familyState = "";
 
   /** Adds a topic that a consumer group reads. */
   public WorkTopics read(String group, String topic) {
@@ -49,12 +48,6 @@ public final class WorkTopics {
     return this;
   }
 
-  /** Sets the text that {@link Family#monitorSleep} receives, also in another process. */
-  public WorkTopics withFamilyState(String state) {
-    familyState = state;
-    return this;
-  }
-
   /** By topic, the groups that read it. */
   public Map<String, Set<String>> groups() {
     return Collections.unmodifiableMap(groups);
@@ -73,10 +66,5 @@ public final class WorkTopics {
   /** The known topics with the {@link #prefix}. */
   public Set<String> topicsWithPrefix() {
     return Collections.unmodifiableSet(existing);
-  }
-
-  /** The text of {@link #withFamilyState}. */
-  public String familyState() {
-    return familyState;
   }
 }

@@ -56,7 +56,7 @@ public final class AlertSettings {
       case STALENESS ->
           block
               .duration(key, MIN_DURATION, MAX_DURATION)
-              .about("how far the results may be behind the database")
+              .about("how far the results may be behind their databases and event topics")
               .optional()
               .map(Duration::toSeconds);
       case SILENCE ->

@@ -5,7 +5,6 @@ import io.byssus.definitions.family.Family;
 import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
-import io.byssus.definitions.family.SleepingGeneration;
 import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.proto.internal.v1.SleepRecord;
 import io.byssus.replayer.sleep.Sleepers.Cause;
@@ -52,7 +51,7 @@ public final class GenerationSleep {
       boolean primary,
       Supplier<ReplayerContext> context) {}
 
-  private record Asleep(Sleeper sleeper, Optional<GenerationRun> monitor, SleepingMeters meters) {}
+  private record Asleep(Sleeper sleeper, SleepingMeters meters) {}
 
   /** The checks of one run, for one digest. */
   private static final class Awake {
@@ -209,29 +208,21 @@ public final class GenerationSleep {
     ReplayerContext context = subject.context().get();
     host.watcher(context);
     Sleeper sleeper = host.sleepers.add(record, complete);
-    Optional<GenerationRun> monitor = Optional.empty();
     try {
-      Runnable wake = () -> host.sleepers.wake(sleeper, Cause.RECORD_INVALID);
-      monitor =
-          subject
-              .family()
-              .monitorSleep(new SleepingGeneration(subject.generation(), record, wake), context);
       var meters = new SleepingMeters(context.metrics(), record.getMetersList());
-      asleep = Optional.of(new Asleep(sleeper, monitor, meters));
+      asleep = Optional.of(new Asleep(sleeper, meters));
     } catch (RuntimeException e) {
       host.sleepers.remove(sleeper);
-      monitor.ifPresent(GenerationRun::close);
       throw e;
     }
   }
 
   private void endSleep() {
-    reports.woke(asleep.flatMap(Asleep::monitor).map(GenerationRun::report), System.nanoTime());
+    reports.woke(System.nanoTime());
     asleep.ifPresent(
         ended -> {
           host.sleepers.remove(ended.sleeper());
           ended.meters().close();
-          ended.monitor().ifPresent(GenerationRun::close);
         });
     asleep = Optional.empty();
   }
@@ -257,7 +248,7 @@ public final class GenerationSleep {
   /** The generation's report, given that of its run if it has one. */
   public synchronized Optional<GenerationReport> report(Optional<GenerationReport> ofRun) {
     return asleep
-        .map(now -> reports.asleep(now.monitor().map(GenerationRun::report), host.problem()))
+        .map(now -> reports.asleep(host.problem()))
         .or(() -> reports.awake(ofRun, System.nanoTime()));
   }
 

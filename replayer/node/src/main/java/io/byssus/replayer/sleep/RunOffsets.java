@@ -68,8 +68,7 @@ final class RunOffsets implements IdleCheck.Run {
         SleepRecord.newBuilder()
             .setGeneration(generation.number())
             .setTopicPrefix(work.prefix())
-            .setPrefixDigest(Sleepers.digest(work.topicsWithPrefix()))
-            .setFamilyState(work.familyState());
+            .setPrefixDigest(Sleepers.digest(work.topicsWithPrefix()));
     endsByGroup.clear();
     work.groups()
         .forEach(

@@ -60,11 +60,10 @@ final class SleepReports {
   /**
    * The report during a sleep.
    *
-   * @param monitor parts with newer values
    * @param problem why the generation may not wake; empty if it does
    */
-  synchronized GenerationReport asleep(Optional<GenerationReport> monitor, String problem) {
-    GenerationReport.Builder report = merged(monitor).setAsleep(true);
+  synchronized GenerationReport asleep(String problem) {
+    GenerationReport.Builder report = last.orElseThrow().toBuilder().setAsleep(true);
     report.getPartsBuilderList().forEach(part -> part.setState(State.ASLEEP));
     if (!problem.isEmpty()) {
       String error = "it sleeps, and its topics cannot be watched: " + problem;
@@ -73,22 +72,9 @@ final class SleepReports {
     return report.build();
   }
 
-  private GenerationReport.Builder merged(Optional<GenerationReport> monitor) {
-    GenerationReport.Builder report = last.orElseThrow().toBuilder();
-    for (PartStatus newer : monitor.orElse(GenerationReport.getDefaultInstance()).getPartsList()) {
-      report.getPartsBuilderList().stream()
-          .filter(part -> part.getPart().equals(newer.getPart()))
-          .findFirst()
-          .orElseGet(report::addPartsBuilder)
-          .mergeFrom(newer);
-    }
-    return report;
-  }
-
   /** Ends a sleep, or the closing of a run. */
-  synchronized void woke(Optional<GenerationReport> monitor, long nowNanos) {
+  synchronized void woke(long nowNanos) {
     if (last.isPresent() && !waking) {
-      last = Optional.of(merged(monitor).build());
       waking = true;
       wokeAt = nowNanos;
     }
@@ -102,23 +88,13 @@ final class SleepReports {
       last = Optional.empty();
       waking = false;
     }
-    return last.map(report -> aged(report, waking ? nowNanos - wokeAt : 0))
-        .or(() -> ofRun.map(this::withEarlierRuns));
+    return last.or(() -> ofRun.map(this::withEarlierRuns));
   }
 
   private static boolean hasStarted(GenerationReport report) {
     return RunOffsets.isHealthy(report)
         || report.getPartsList().stream()
             .anyMatch(part -> !part.getError().isEmpty() && part.getReason() != Reason.NOT_STARTED);
-  }
-
-  private static GenerationReport aged(GenerationReport report, long ageNanos) {
-    GenerationReport.Builder aged = report.toBuilder();
-    aged.getPartsBuilderList().stream()
-        .filter(PartStatus.Builder::hasStalenessMs)
-        .forEach(
-            p -> p.setStalenessMs(p.getStalenessMs() + TimeUnit.NANOSECONDS.toMillis(ageNanos)));
-    return aged.build();
   }
 
   private GenerationReport withEarlierRuns(GenerationReport ofRun) {

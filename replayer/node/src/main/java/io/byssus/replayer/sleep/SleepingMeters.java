@@ -1,6 +1,7 @@
 package io.byssus.replayer.sleep;
 
 import io.byssus.proto.internal.v1.SleepingMeter;
+import io.byssus.replayer.freshness.FreshnessLoop;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
@@ -52,6 +53,7 @@ final class SleepingMeters implements AutoCloseable {
     return registry.getMeters().stream()
         .filter(meter -> meter instanceof Gauge || meter instanceof FunctionCounter)
         .filter(meter -> number.equals(meter.getId().getTag("generation")))
+        .filter(meter -> !meter.getId().getName().equals(FreshnessLoop.VIEW_GAUGE))
         .map(SleepingMeters::save)
         .toList();
   }

@@ -1,6 +1,7 @@
 package io.byssus.signals.service;
 
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.definitions.family.ResultAge;
 import io.byssus.definitions.family.StoreReads;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
@@ -45,15 +46,21 @@ final class AggregateValues {
     // The windows include the current millisecond.
     long timeMs = clock.millis() + 1;
     var room = new ValuesRead.Room();
+    var age = new ResultAge();
     List<CompletableFuture<ValuesRead.Source>> sources =
         request.getNamesList().stream().map(name -> source(name, mayBlock)).toList();
     var response = CompletableFuture.completedFuture(GetValuesResponse.newBuilder());
     for (CompletableFuture<ValuesRead.Source> found : sources) {
       CompletableFuture<List<KeyValues>> values =
-          found.thenCompose(source -> new ValuesRead(reads, source, request, timeMs, room).run());
+          found.thenCompose(
+              source -> new ValuesRead(reads, source, request, timeMs, room, age).run());
       response = response.thenCombine(values, GetValuesResponse.Builder::addAllResults);
     }
-    return response.thenApply(GetValuesResponse.Builder::build);
+    return response.thenApply(
+        whole -> {
+          age.millis().ifPresent(whole::setResultAgeMs);
+          return whole.build();
+        });
   }
 
   /** Uses the generation's own namespaces, so that a switch cannot mix two generations. */

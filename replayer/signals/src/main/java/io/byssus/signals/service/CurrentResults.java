@@ -87,6 +87,9 @@ final class CurrentResults {
     for (UserResults user : found.getResultsList()) {
       response.addResults(user.toBuilder().setMore(user.getMore() && user.getResultsCount() == 0));
     }
+    if (found.hasResultAgeMs()) {
+      response.setResultAgeMs(found.getResultAgeMs());
+    }
     return response.build();
   }
 }

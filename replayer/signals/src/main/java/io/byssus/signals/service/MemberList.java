@@ -2,6 +2,7 @@ package io.byssus.signals.service;
 
 import com.google.protobuf.ByteString;
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.definitions.family.ResultAge;
 import io.byssus.definitions.family.StoreReads;
 import io.byssus.expressions.JsonValues;
 import io.byssus.model.ByssusException;
@@ -29,6 +30,7 @@ final class MemberList {
   private final StoreReads reads;
   private final ListMembersRequest request;
   private final int wanted;
+  private final ResultAge age = new ResultAge();
   private final ListMembersResponse.Builder answer = ListMembersResponse.newBuilder();
 
   MemberList(StoreReads reads, ListMembersRequest request) {
@@ -100,8 +102,10 @@ final class MemberList {
     ByteString next = ByteString.EMPTY;
     for (ScanShardResponse piece : pieces) {
       next = piece.getNextPageToken();
+      age.add(piece.getContext());
       piece.getRecordsList().forEach(record -> answer.addMembers(member(record)));
     }
+    age.millis().ifPresentOrElse(answer::setResultAgeMs, answer::clearResultAgeMs);
     int place = next.isEmpty() ? shard + 1 : shard;
     if (place == reads.shards()) {
       return CompletableFuture.completedFuture(answer.build());

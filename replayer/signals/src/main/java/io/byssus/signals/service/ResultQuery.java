@@ -1,5 +1,6 @@
 package io.byssus.signals.service;
 
+import io.byssus.definitions.family.ResultAge;
 import io.byssus.definitions.family.StoreReads;
 import io.byssus.expressions.CelExpression;
 import io.byssus.expressions.CostBudget;
@@ -29,6 +30,7 @@ final class ResultQuery {
   private final Context context = Context.current();
   private final List<List<UserQuery>> users = new ArrayList<>();
   private final CostBudget budget = new CostBudget(MAX_FILTER_STEPS);
+  private final ResultAge age = new ResultAge();
   private int bytes;
 
   ResultQuery(StoreReads reads, QueryRequest request, Optional<CelExpression> filter) {
@@ -51,6 +53,7 @@ final class ResultQuery {
       QueryResponse.Builder answer = QueryResponse.newBuilder();
       users.forEach(all -> all.forEach(user -> answer.addResults(user.results())));
       users.forEach(all -> UserQuery.warning(all).ifPresent(answer::addWarnings));
+      age.millis().ifPresent(answer::setResultAgeMs);
       if (request.hasFromMs() && request.hasToMs() && request.getFromMs() >= request.getToMs()) {
         answer.addWarnings(
             "the time range is empty: 'from' must be before 'to', which is exclusive");
@@ -86,6 +89,7 @@ final class ResultQuery {
       if (result.hasError()) {
         throw GrpcErrors.fromKeyError(result.getError());
       }
+      age.add(result.getPage().getContext());
       bytes += open.get(i).add(result.getPage(), MOST_BYTES - bytes, budget);
     }
   }

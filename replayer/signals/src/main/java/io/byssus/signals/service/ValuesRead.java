@@ -3,6 +3,7 @@ package io.byssus.signals.service;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
+import io.byssus.definitions.family.ResultAge;
 import io.byssus.definitions.family.StoreReads;
 import io.byssus.expressions.JsonValues;
 import io.byssus.model.ByssusException;
@@ -54,6 +55,7 @@ final class ValuesRead {
   private final GetValuesRequest request;
   private final long timeMs;
   private final Room room;
+  private final ResultAge age;
   private final Context context = Context.current();
   private final List<Key> keys;
   private volatile String empty;
@@ -74,12 +76,19 @@ final class ValuesRead {
   }
 
   /** A read of windows that end at {@code timeMs}. */
-  ValuesRead(StoreReads reads, Source source, GetValuesRequest request, long timeMs, Room room) {
+  ValuesRead(
+      StoreReads reads,
+      Source source,
+      GetValuesRequest request,
+      long timeMs,
+      Room room,
+      ResultAge age) {
     this.reads = reads;
     this.source = source;
     this.request = request;
     this.timeMs = timeMs;
     this.room = room;
+    this.age = age;
     this.keys = request.getKeysList().stream().map(Key::new).toList();
   }
 
@@ -165,6 +174,7 @@ final class ValuesRead {
     }
 
     void addRow(GetResponse response) {
+      age.add(response.getContext());
       if (response.hasRecord()) {
         row = AggregateRow.read(response.getRecord().getValue().toStringUtf8());
         room.take(row.values().length());
@@ -201,6 +211,7 @@ final class ValuesRead {
     }
 
     void addItems(ScanResponse page) {
+      age.add(page.getContext());
       for (ScanRecord item : page.getRecordsList()) {
         fold.add(item.getSortKey().toStringUtf8(), item.getValue().toByteArray());
       }

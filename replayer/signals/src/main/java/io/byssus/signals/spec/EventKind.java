@@ -40,7 +40,7 @@ abstract class EventKind<T extends EventSpec> implements DefinitionKind<T> {
 
   @Override
   public List<Alert> alerts() {
-    return List.of(Alert.LAG, Alert.SILENCE, Alert.DEAD_LETTERS);
+    return List.of(Alert.LAG, Alert.STALENESS, Alert.SILENCE, Alert.DEAD_LETTERS);
   }
 
   @Override

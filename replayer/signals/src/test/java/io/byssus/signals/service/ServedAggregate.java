@@ -1,6 +1,7 @@
 package io.byssus.signals.service;
 
 import com.google.protobuf.ByteString;
+import io.byssus.definitions.family.ResultAge;
 import io.byssus.definitions.family.StoreReads;
 import io.byssus.proto.kv.v1.GetRequest;
 import io.byssus.proto.kv.v1.GetResponse;
@@ -62,7 +63,9 @@ public final class ServedAggregate implements StoreReads {
   public List<KeyValues> values(List<String> keys, long timeMs) {
     var request = GetValuesRequest.newBuilder().addAllKeys(keys).build();
     var source = new ValuesRead.Source("test", spec, "0", "1");
-    return new ValuesRead(this, source, request, timeMs, new ValuesRead.Room()).run().join();
+    return new ValuesRead(this, source, request, timeMs, new ValuesRead.Room(), new ResultAge())
+        .run()
+        .join();
   }
 
   /** The features of labels with ascending times. */

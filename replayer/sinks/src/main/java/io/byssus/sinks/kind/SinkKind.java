@@ -116,7 +116,7 @@ public final class SinkKind implements DefinitionKind<SinkSpec> {
 
   @Override
   public List<Alert> alerts() {
-    return List.of(Alert.LAG, Alert.SILENCE, Alert.DEAD_LETTERS);
+    return List.of(Alert.LAG, Alert.STALENESS, Alert.SILENCE, Alert.DEAD_LETTERS);
   }
 
   @Override

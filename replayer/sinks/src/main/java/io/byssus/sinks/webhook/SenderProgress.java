@@ -1,9 +1,14 @@
 package io.byssus.sinks.webhook;
 
+import com.google.common.base.Suppliers;
 import io.byssus.definitions.family.WorkTopics;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.sinks.delivery.Cursor;
+import io.byssus.tables.flow.FlowContext;
+import io.byssus.tables.flow.GenerationFlow;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
@@ -23,26 +28,52 @@ record SenderProgress(SenderPlan plan) {
   /** Whether every partition has finished its handover, and has sent all changes. */
   boolean isFinished(Topics topics) {
     Map<TopicPartition, Long> ends = topics.ends(plan.names().changePartitions(plan.generation()));
+    return hasSent(plan.group(), plan.generation(), plan.spec().store(), ends, topics);
+  }
+
+  /** The {@link GenerationFlow#delivery} of a notifying generation. */
+  static Supplier<BooleanSupplier> delivery(
+      WebhookNames names, int generation, FlowContext context) {
+    Topics topics = context.topics();
+    Supplier<String> group =
+        Suppliers.memoize(
+            () ->
+                new GenerationMarks(names, topics, context.kafka())
+                    .series(generation)
+                    .map(names::sender)
+                    .orElseThrow(() -> new IllegalStateException("its sender has not started")));
+    return () -> {
+      Map<TopicPartition, Long> ends = topics.ends(names.changePartitions(generation));
+      return () -> hasSent(group.get(), generation, false, ends, topics);
+    };
+  }
+
+  private static boolean hasSent(
+      String group, int generation, boolean store, Map<TopicPartition, Long> ends, Topics topics) {
     Map<TopicPartition, OffsetAndMetadata> committed =
         Topics.get(
-            topics.admin().listConsumerGroupOffsets(plan.group()).partitionsToOffsetAndMetadata(),
-            "read the offsets of group " + plan.group());
+            topics.admin().listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata(),
+            "read the offsets of group " + group);
+    String replays = WebhookNames.replays(group);
     return ends.entrySet().stream()
         .allMatch(
             end ->
                 hasReached(
-                    committed.get(new TopicPartition(plan.replays(), end.getKey().partition())),
+                    committed.get(new TopicPartition(replays, end.getKey().partition())),
+                    generation,
+                    store,
                     end.getValue()));
   }
 
-  private boolean hasReached(OffsetAndMetadata committed, long end) {
+  private static boolean hasReached(
+      OffsetAndMetadata committed, int generation, boolean store, long end) {
     if (committed == null) {
       return false;
     }
     Cursor cursor = Cursor.decode(committed.metadata());
-    return cursor.generation() == plan.generation()
+    return cursor.generation() == generation
         && cursor.handover().isEmpty()
         && cursor.offset() >= end
-        && (cursor.loaded() || !plan.spec().store());
+        && (cursor.loaded() || !store);
   }
 }

@@ -126,13 +126,19 @@ public final class WebhookRun implements GenerationRun {
     return run;
   }
 
-  /** A notifying generation's flow ends at its tracker: its sender commits cursors, not offsets. */
+  /**
+   * A notifying generation's stages end at its tracker: its sender commits cursors, not offsets.
+   */
   static GenerationFlow flow(TableGeneration sink, boolean store, FlowContext context) {
     var names = new WebhookNames(context.clusterName(), sink.definition().name());
     var tables = GenerationFlow.wholeRows(((SinkSpec) sink.spec()).inputTables());
     Stage tracker = TrackerOutputs.stage(names, sink, context.topics());
     if (!store) {
-      return new GenerationFlow(tables, List.of(tracker), List.of());
+      return new GenerationFlow(
+          tables,
+          List.of(tracker),
+          List.of(),
+          SenderProgress.delivery(names, sink.number(), context));
     }
     int number = sink.number();
     String results = names.results().topic(names.cluster(), number);

@@ -9,6 +9,8 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * How changes pass through one generation. Stages are in the order of the flow.
@@ -17,15 +19,26 @@ import java.util.Map;
  * @param computing the stages from its input topics to the topic of its results. A stage can occur
  *     several times
  * @param serving the stages from there until the results are readable
+ * @param delivery starts to await what the stages have produced so far, if its receiver commits no
+ *     offsets. It and the condition that it returns may block
  */
 public record GenerationFlow(
     Map<DefinitionName, Map<TableName, ColumnUse>> tables,
     List<Stage> computing,
-    List<Stage> serving) {
+    List<Stage> serving,
+    Supplier<BooleanSupplier> delivery) {
   public GenerationFlow {
     tables = Map.copyOf(tables);
     computing = List.copyOf(computing);
     serving = List.copyOf(serving);
+  }
+
+  /** A flow that ends with its stages. */
+  public GenerationFlow(
+      Map<DefinitionName, Map<TableName, ColumnUse>> tables,
+      List<Stage> computing,
+      List<Stage> serving) {
+    this(tables, computing, serving, () -> () -> true);
   }
 
   /** The {@link #tables} of a generation that can use every column of its inputs. */

@@ -1,6 +1,7 @@
 package io.byssus.views.index;
 
 import com.google.protobuf.ByteString;
+import io.byssus.definitions.family.ResultAge;
 import io.byssus.definitions.family.StoreReads;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
@@ -48,7 +49,7 @@ public final class IndexSearch {
    */
   public CompletableFuture<FindResponse> find(IndexQuery query, IndexedGeneration generation) {
     Page page = new Page(query, generation);
-    return query.scan(page.index).map(page::scan).orElseGet(page::empty);
+    return query.scan(page.index).map(page::scan).orElseGet(page::empty).thenApply(page::withAge);
   }
 
   private static Key key(RowKey document) {
@@ -66,6 +67,7 @@ public final class IndexSearch {
     private final IndexQuery query;
     private final IndexedGeneration generation;
     private final DocumentIndex index;
+    private final ResultAge age = new ResultAge();
     private final Executor inCall = Context.current().fixedContextExecutor(Runnable::run);
 
     Page(IndexQuery query, IndexedGeneration generation) {
@@ -102,6 +104,7 @@ public final class IndexSearch {
         throw GrpcErrors.fromKeyError(result.getError());
       }
       ScanResponse page = result.getPage();
+      age.add(page.getContext());
       ByteString next = page.getNextPageToken();
       if (page.getRecordsCount() == 0) {
         return next.isEmpty() ? empty() : scan(scan.toBuilder().setPageToken(next).build());
@@ -125,7 +128,17 @@ public final class IndexSearch {
                   .setOptions(options())
                   .addAllKeys(keys)
                   .build())
-          .thenApply(response -> response.getResultsList());
+          .thenApply(
+              response -> {
+                response.getContextsList().forEach(age::add);
+                return response.getResultsList();
+              });
+    }
+
+    FindResponse withAge(FindResponse page) {
+      FindResponse.Builder whole = page.toBuilder();
+      age.millis().ifPresent(whole::setResultAgeMs);
+      return whole.build();
     }
 
     private CompletableFuture<FindResponse> fetch(List<ByteString> entries, boolean more) {

@@ -98,7 +98,7 @@ public final class ViewRun implements GenerationRun {
             context);
     String number = Integer.toUnsignedString(names.generation());
     this.meters = new Meters(context.metrics(), "definition", names.view(), "generation", number);
-    this.lag = ViewLag.awake(CLOCK, meters);
+    this.lag = new ViewLag(CLOCK, meters);
     this.loop =
         ServiceLoop.named(names.application())
             .backoff(Duration.ofMillis(500), Duration.ofSeconds(5))
@@ -109,10 +109,8 @@ public final class ViewRun implements GenerationRun {
   }
 
   /** Starts this process's part of a generation; returns at once. */
-  public static ViewRun start(
-      RunnableGeneration generation, ReplayerContext context, SleepingViews sleeping) {
+  public static ViewRun start(RunnableGeneration generation, ReplayerContext context) {
     ViewRun run = new ViewRun(generation, context);
-    sleeping.wokenAsOfMs(generation.number()).ifPresent(run.lag::setAsOf);
     run.registerMeters();
     run.loop.start();
     return run;
@@ -266,14 +264,9 @@ public final class ViewRun implements GenerationRun {
   private void look(ViewInputs inputs, ViewTasks running, List<TopicPartition> results) {
     boolean notified = false;
     boolean said = false;
-    boolean measuring = false;
     Optional<TopicClock> clock = Optional.empty();
     var building = new PollInterval(POLL_INTERVAL);
     while (loop.isOpen()) {
-      if (!measuring && isServed()) {
-        measuring = true;
-        running.measure(inputs, topics, context, lag::setAsOf);
-      }
       problems.update(inputs.plan(), running.failures(), CLOCK.instant());
       if (running.mirrored()) {
         Optional<List<Stage>> upstream =

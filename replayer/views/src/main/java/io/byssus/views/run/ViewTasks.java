@@ -42,7 +42,6 @@ import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -77,7 +76,6 @@ final class ViewTasks implements AutoCloseable {
   private final ViewInputs inputs;
   private final ViewPlan plan;
   private final BooleanSupplier building;
-  private final List<ViewSource> withCommits;
   private final NotificationSender sender;
 
   /** Closed from the last to the first. */
@@ -101,7 +99,7 @@ final class ViewTasks implements AutoCloseable {
       templates.add(inputs.template(context));
     }
     boolean transactional = inputs.spec().isTransactional();
-    withCommits =
+    List<ViewSource> withCommits =
         inputs.sources().stream()
             .filter(source -> !source.isDerived() && databases.hasCommits(source.name()))
             .toList();
@@ -237,21 +235,6 @@ final class ViewTasks implements AutoCloseable {
     return part;
   }
 
-  /** Starts to measure the view's freshness. Must be called at most once. */
-  void measure(ViewInputs inputs, Topics topics, ReplayerContext context, LongConsumer asOf) {
-    closing(
-            new FreshnessLoop(
-                inputs,
-                withCommits,
-                this::leads,
-                () -> workers.stream().flatMap(worker -> worker.heldBy().stream()).findFirst(),
-                sender.producer(),
-                topics,
-                context,
-                asOf))
-        .start();
-  }
-
   /** Whether all tables are mirrored, as far as they went when their snapshots had ended. */
   boolean mirrored() {
     return indexers.values().stream().allMatch(SinkFeed::ready);
@@ -289,7 +272,7 @@ final class ViewTasks implements AutoCloseable {
   }
 
   WorkTopics workTopics() {
-    return inputs.workTopics().withFamilyState(SleepingViews.state(inputs, withCommits));
+    return inputs.workTopics();
   }
 
   NextWork nextWork(Topics topics) {

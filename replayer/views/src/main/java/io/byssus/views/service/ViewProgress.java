@@ -1,15 +1,19 @@
 package io.byssus.views.service;
 
 import io.byssus.clustermap.ControlPlaneClient;
+import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.DispatcherContext;
 import io.byssus.definitions.family.StoredGenerations;
 import io.byssus.definitions.yaml.Definitions;
 import io.byssus.model.ByssusException;
+import io.byssus.proto.definitions.v1.Freshness;
 import io.byssus.proto.definitions.v1.Generation;
+import io.byssus.proto.definitions.v1.InputFreshness;
 import io.byssus.proto.internal.v1.ListStoredDefinitionsRequest;
 import io.byssus.proto.views.v1.SourceChange;
 import io.byssus.proto.views.v1.SourceFreshness;
 import io.byssus.runtime.Await;
+import io.byssus.runtime.FreshnessReports;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeSourceSpec;
@@ -21,7 +25,6 @@ import io.byssus.tables.TopicClock.Stage;
 import io.byssus.tables.ViewNames;
 import io.byssus.tables.flow.FlowContext;
 import io.byssus.views.pipeline.ViewFlow;
-import io.byssus.views.spec.Freshness;
 import io.byssus.views.spec.ViewSource;
 import io.byssus.views.spec.ViewSpec;
 import io.byssus.views.spec.ViewStages;
@@ -131,32 +134,25 @@ public final class ViewProgress {
     List<Stage> stages = ViewStages.singlePass(spec, source, this::partitions);
     var time = new TopicClock(topics, kafka, Clock.systemUTC(), stages);
     SourceFreshness.Builder freshness = SourceFreshness.newBuilder().setSource(source.name());
+    InputFreshness commits = reported(source);
+    long ageMs = Math.max(0, Clock.systemUTC().millis() - commits.getAsOfMs());
     // A stale view is unlikely to catch up, and would use the caller's whole deadline.
-    Freshness before = Freshness.read(topics, List.of(source)).get(source);
-    boolean stale =
-        !before.heldBy().isEmpty() && Clock.systemUTC().millis() - before.asOfMs() > STALE_MILLIS;
+    boolean stale = !commits.getHeldBy().isEmpty() && ageMs > STALE_MILLIS;
     if (await(time, () -> !stale && waits.getAsBoolean())) {
       freshness.setAsOfMs(time.earliest());
     }
-    Freshness commits = orReported(source, Freshness.read(topics, List.of(source)).get(source));
-    if (commits.asOfMs() > 0) {
-      freshness
-          .setCommitsAsOfMs(commits.asOfMs())
-          .setStalenessMs(Math.max(0, Clock.systemUTC().millis() - commits.asOfMs()));
+    if (commits.getAsOfMs() > 0) {
+      freshness.setCommitsAsOfMs(commits.getAsOfMs()).setStalenessMs(ageMs);
     }
     return freshness
         .setRecordsBehind(time.lag())
-        .setHeldBy(commits.heldBy())
+        .setHeldBy(commits.getHeldBy())
         .setAtomicity(spec.isTransactional() && hasCommits(source) ? "transaction" : "row")
         .build();
   }
 
-  /** Replayers store no freshness while a view sleeps, but they report it. */
-  private Freshness orReported(ViewSource source, Freshness stored) {
-    long ageMs = Clock.systemUTC().millis() - stored.asOfMs();
-    if (ageMs < Freshness.INTERVAL.toMillis() * 3 / 2 || !hasCommits(source)) {
-      return stored;
-    }
+  /** What replayers have measured for a source; without a time if that is unknown. */
+  private InputFreshness reported(ViewSource source) {
     ViewNames view = source.view();
     var request =
         ListStoredDefinitionsRequest.newBuilder()
@@ -164,17 +160,30 @@ public final class ViewProgress {
             .setName(view.view())
             .setWithStatus(true);
     try {
-      return stored.orNewer(
-          StoredGenerations.page(controlPlane, request.build()).getDefinitionsList().stream()
-              .flatMap(definition -> definition.getGenerationsList().stream())
-              .filter(generation -> generation.getNumber() == view.generation())
-              .flatMap(generation -> generation.getStatusList().stream())
-              .flatMap(status -> status.getPartsList().stream())
-              .toList());
+      return StoredGenerations.page(controlPlane, request.build()).getDefinitionsList().stream()
+          .flatMap(definition -> definition.getGenerationsList().stream())
+          .filter(generation -> generation.getNumber() == view.generation())
+          .flatMap(generation -> FreshnessReports.of(generation).stream())
+          .map(freshness -> ofInput(freshness, source.input()))
+          .findFirst()
+          .orElse(InputFreshness.getDefaultInstance());
     } catch (ByssusException e) {
-      // The stored time is older, but true.
-      return stored;
+      // The lag in the view's own topics is still known.
+      return InputFreshness.getDefaultInstance();
     }
+  }
+
+  /** A replayer of release 4 reports one time for all sources. */
+  private static InputFreshness ofInput(Freshness freshness, DefinitionName input) {
+    return freshness.getInputsList().stream()
+        .filter(one -> one.getKind().equals(input.kind()) && one.getName().equals(input.name()))
+        .findFirst()
+        .orElseGet(
+            () ->
+                InputFreshness.newBuilder()
+                    .setAsOfMs(freshness.getAsOfMs())
+                    .setHeldBy(freshness.getHeldBy())
+                    .build());
   }
 
   private boolean hasCommits(ViewSource source) {

@@ -3,6 +3,7 @@ package io.byssus.client.internal.admin;
 import io.byssus.client.definitions.AppliedDefinition;
 import io.byssus.client.definitions.DefinitionChange;
 import io.byssus.client.definitions.DefinitionDescription;
+import io.byssus.client.definitions.Freshness;
 import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.client.definitions.GenerationInput;
 import io.byssus.client.definitions.GenerationState;
@@ -15,6 +16,7 @@ import io.byssus.proto.definitions.v1.GenerationProblem;
 import io.byssus.proto.definitions.v1.GenerationProblemKind;
 import io.byssus.proto.definitions.v1.GenerationStatus;
 import io.byssus.proto.definitions.v1.PartStatus;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -104,7 +106,17 @@ public final class DefinitionCodec {
                 Stream.of(generation.getServedMs()))
             .filter(millis -> millis > 0)
             .min(Long::compare)
-            .map(Instant::ofEpochMilli));
+            .map(Instant::ofEpochMilli),
+        Optional.of(generation.getFreshness())
+            .filter(any -> generation.hasFreshness())
+            .map(DefinitionCodec::freshness));
+  }
+
+  private static Freshness freshness(io.byssus.proto.definitions.v1.Freshness freshness) {
+    return new Freshness(
+        Optional.of(freshness.getAsOfMs()).filter(millis -> millis > 0).map(Instant::ofEpochMilli),
+        Duration.ofMillis(freshness.getStalenessMs()),
+        Optional.of(freshness.getHeldBy()).filter(obstacle -> !obstacle.isEmpty()));
   }
 
   private static GenerationState state(io.byssus.proto.definitions.v1.GenerationState state) {

@@ -1,0 +1,115 @@
+package io.byssus.changes.source;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.byssus.changes.database.CopyRequest;
+import io.byssus.changes.database.LogEnd;
+import io.byssus.changes.database.TableCopy;
+import io.byssus.proto.internal.v1.FreshnessReport;
+import io.byssus.proto.internal.v1.HeldTable;
+import io.byssus.tables.SnapshotRequest;
+import io.byssus.tables.StaleColumns;
+import io.byssus.tables.TableName;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.junit.jupiter.api.Test;
+
+final class SelfProbesTest implements ModelStream {
+  private static final TableName TABLE = new TableName("shop", "orders");
+  private static final SnapshotRequest WHOLE_TABLE =
+      new SnapshotRequest(Optional.of(TABLE), List.of());
+
+  private long nowMs = 10_000;
+  private long requests;
+  private boolean reached = true;
+  private final CaptureStatus status = CaptureStatus.start("self-probes");
+  private final DueCopies due = new DueCopies(() -> 0, new CopyProgress(Map.of()));
+  private final ProbeResponder responder =
+      new ProbeResponder(this, due, status, () -> requests, () -> requests, () -> 0);
+  private final SelfProbes probes =
+      new SelfProbes(this, due, status, new ModelTopics(TABLE, () -> 0), () -> nowMs);
+
+  @Override
+  public List<SourceRecord> poll() {
+    return List.of();
+  }
+
+  @Override
+  public Optional<TableCopy> copy(CopyRequest request) {
+    return Optional.empty();
+  }
+
+  @Override
+  public Optional<LogEnd> passiveEnd() {
+    return Optional.of(new LogEnd(List.of("0/1"), taken -> reached));
+  }
+
+  private FreshnessReport pollAt(long timeMs) {
+    nowMs = timeMs;
+    assertEquals(List.of(), probes.poll(responder, List.of(), 0), "records to write");
+    probes.committed();
+    return status.freshness().orElseThrow();
+  }
+
+  private DueCopies.Due request(SnapshotRequest request, String key) {
+    var added = new DueCopies.Due(TABLE, request, ++requests, key);
+    due.add(added);
+    return added;
+  }
+
+  @Test
+  void aTimeIsThatOfTheQueryAndIsReportedOnlyAfterTheCommit() {
+    probes.poll(responder, List.of(), 0);
+    assertEquals(Optional.empty(), status.freshness());
+    assertEquals(10_000, pollAt(11_000).getAsOfMs());
+    reached = false;
+    pollAt(12_000);
+    FreshnessReport behind = pollAt(14_000);
+    assertEquals(10_000, behind.getAsOfMs());
+    assertTrue(behind.getHeldBy().contains("it has not read the database's log up to 0/1"));
+    reached = true;
+    assertEquals(12_000, pollAt(15_000).getAsOfMs());
+    assertEquals("", pollAt(15_001).getHeldBy());
+  }
+
+  @Test
+  void aStaleColumnKeepsItsTimeUntilItsSnapshotHasEnded() {
+    pollAt(10_000);
+    due.need(TABLE, new StaleColumns(false, Set.of(), Set.of("note")), false);
+    DueCopies.Due snapshot = request(WHOLE_TABLE, RequestReader.OWN);
+    pollAt(12_000);
+    pollAt(14_000);
+    FreshnessReport held = pollAt(16_000);
+    assertEquals(16_000, held.getAsOfMs());
+    assertEquals(
+        List.of(
+            HeldTable.newBuilder()
+                .setDatabase("shop")
+                .setTable("orders")
+                .setAsOfMs(10_000)
+                .addChangedColumns("note")
+                .build()),
+        held.getHeldTablesList());
+    due.done(due.start(snapshot));
+    assertEquals(List.of(), pollAt(18_000).getHeldTablesList());
+  }
+
+  @Test
+  void aTableThatIsAlwaysStaleAdvancesWithItsSnapshots() {
+    pollAt(10_000);
+    due.need(TABLE, StaleColumns.ALL, true);
+    DueCopies.Due first = request(WHOLE_TABLE, RequestReader.OWN);
+    pollAt(12_000);
+    pollAt(14_000);
+    assertEquals(10_000, pollAt(14_100).getHeldTables(0).getAsOfMs());
+    List<DueCopies.Due> running = due.start(first);
+    due.need(TABLE, StaleColumns.ALL, true);
+    request(WHOLE_TABLE, RequestReader.OWN);
+    due.done(running);
+    assertEquals(14_000, pollAt(15_000).getHeldTables(0).getAsOfMs());
+  }
+}

@@ -1,0 +1,45 @@
+package io.byssus.replayer.freshness;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.byssus.definitions.DefinitionName;
+import io.byssus.proto.definitions.v1.InputFreshness;
+import io.byssus.proto.internal.v1.FreshnessReport;
+import io.byssus.proto.internal.v1.HeldTable;
+import io.byssus.tables.ColumnUse;
+import io.byssus.tables.TableName;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+final class InputTimesTest {
+  private static final FreshnessReport REPORT =
+      FreshnessReport.newBuilder()
+          .setAsOfMs(900)
+          .addHeldTables(
+              HeldTable.newBuilder()
+                  .setDatabase("shop")
+                  .setTable("orders")
+                  .setAsOfMs(100)
+                  .addChangedColumns("note"))
+          .build();
+
+  private static InputFreshness read(String table, String column) {
+    return InputTimes.of(
+        new DefinitionName("ChangeSource", "shop"),
+        REPORT,
+        Map.of(new TableName("shop", table), new ColumnUse(Set.of(column), false)));
+  }
+
+  @Test
+  void aHeldTableAgesOnlyTheReadersOfItsStaleColumns() {
+    assertEquals(900, read("customers", "note").getAsOfMs());
+    assertEquals(900, read("orders", "amount").getAsOfMs());
+    assertEquals("", read("orders", "amount").getHeldBy());
+    assertEquals(100, read("orders", "note").getAsOfMs());
+    assertEquals(
+        "ChangeSource shop is behind, because it must read rows of the table shop.orders again;"
+            + " see 'byssus describe ChangeSource shop'",
+        read("orders", "note").getHeldBy());
+  }
+}
