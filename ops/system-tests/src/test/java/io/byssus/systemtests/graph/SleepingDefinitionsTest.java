@@ -52,6 +52,11 @@ final class SleepingDefinitionsTest {
       {apiVersion: byssus/v1, kind: Aggregate, metadata: {name: totals}, spec: {from: shop,
         table: shop.counter, by: row.id, partitions: 2, values: [{name: n, compute: sum, of: row.n}]}}
       ---
+      {apiVersion: byssus/v1, kind: Segment, metadata: {name: high},
+        spec: {from: Aggregate/totals, while: row.n > 0, partitions: 2}}
+      ---
+      {apiVersion: byssus/v1, kind: View, metadata: {name: members}, spec: {from: Segment/high}}
+      ---
       {apiVersion: byssus/v1, kind: Session, metadata: {name: visits},
         spec: {topic: clicks, gap: 25s, partitions: 2}}
       ---
@@ -67,13 +72,21 @@ final class SleepingDefinitionsTest {
         placement: %s}
       """;
   private static final List<String> SLEEPERS =
-      List.of("Sink mirror", "View pages", "Aggregate totals", "Sink hook", "Session visits");
+      List.of(
+          "Sink mirror",
+          "View pages",
+          "Aggregate totals",
+          "Segment high",
+          "View members",
+          "Sink hook",
+          "Session visits");
   private static final Pattern NUMBER = Pattern.compile("\"n\":(\\d+)");
 
   private final Set<Integer> delivered = ConcurrentHashMap.newKeySet();
   private TestCluster cluster;
   private ByssusClient client;
   private EmbeddedMariaDb database;
+  private volatile int receiverStatus = 204;
   private int written;
 
   @Test
@@ -115,6 +128,9 @@ final class SleepingDefinitionsTest {
       awaitSleep();
       changesWakeTheirReaders();
       freshnessAdvancesDuringSleep();
+      anIdleGraphStaysFreshWithoutRecords();
+      aPausedSourceAgesItsChainAndNoEventTopic();
+      aFailingReceiverAgesItsWebhook();
       aWebhookIsHandedOver(port);
       labelsMoveADefinitionWithoutARebuild();
       timersAndErasuresOutlastTheirReplayer();
@@ -130,7 +146,7 @@ final class SleepingDefinitionsTest {
         exchange -> {
           String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
           NUMBER.matcher(body).results().forEach(n -> delivered.add(Integer.valueOf(n.group(1))));
-          exchange.sendResponseHeaders(204, -1);
+          exchange.sendResponseHeaders(receiverStatus, -1);
           exchange.close();
         });
     receiver.start();
@@ -177,6 +193,41 @@ final class SleepingDefinitionsTest {
     assertTrue(
         client.views().freshness("pages").get(0).commitsAsOf().orElseThrow().isAfter(asleep));
     client.definitions().resume("View", "pages");
+  }
+
+  private void anIdleGraphStaysFreshWithoutRecords() {
+    awaitSleep();
+    var freshness = new GraphFreshness(client, cluster);
+    freshness.awaitAfter(SLEEPERS, Instant.now());
+    Map<String, Long> before = freshness.topicEnds();
+    freshness.awaitAfter(SLEEPERS, Instant.now().plusSeconds(4));
+    assertEquals(before, freshness.topicEnds());
+    SLEEPERS.forEach(name -> assertEquals(Set.of("ASLEEP"), states(name), name));
+  }
+
+  private void aPausedSourceAgesItsChainAndNoEventTopic() {
+    var freshness = new GraphFreshness(client, cluster);
+    client.definitions().pause("ChangeSource", "shop");
+    await(() -> assertEquals(Set.of("PAUSED"), states("ChangeSource shop")));
+    Instant paused = Instant.now();
+    freshness.awaitAfter(List.of("Session visits"), paused.plusSeconds(3));
+    for (String reader : SLEEPERS.subList(0, SLEEPERS.indexOf("Session visits"))) {
+      freshness.awaitHeld(reader, paused, "ChangeSource shop is behind, because it is paused");
+    }
+    freshness.assertReadsAreOlderThan(paused, "pages", "totals");
+    client.definitions().resume("ChangeSource", "shop");
+    freshness.awaitAfter(SLEEPERS, Instant.now());
+  }
+
+  private void aFailingReceiverAgesItsWebhook() {
+    var freshness = new GraphFreshness(client, cluster);
+    receiverStatus = 503;
+    writeAndAwait();
+    Instant failed = Instant.now();
+    freshness.awaitAfter(List.of("View members"), failed);
+    freshness.awaitHeld("Sink hook", failed, "its receiver has not accepted all changes");
+    receiverStatus = 204;
+    freshness.awaitAfter(List.of("Sink hook"), failed);
   }
 
   private void aWebhookIsHandedOver(int port) {
@@ -315,7 +366,7 @@ final class SleepingDefinitionsTest {
     return Integer.parseInt(NUMBER.matcher(json).results().findFirst().orElseThrow().group(1));
   }
 
-  private static void await(ThrowingRunnable assertion) {
+  static void await(ThrowingRunnable assertion) {
     Awaitility.await()
         .atMost(Duration.ofMinutes(2))
         .pollInterval(Duration.ofMillis(250))
