@@ -41,10 +41,6 @@
       <artifactId>byssus-definitions</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.byssus</groupId>
-      <artifactId>byssus-tables</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
     </dependency>

@@ -10,6 +10,7 @@ import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.DispatcherContext;
 import io.byssus.definitions.family.GenerationRun;
+import io.byssus.definitions.family.MeasuredFlow;
 import io.byssus.definitions.family.OperationTask;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
@@ -88,8 +89,10 @@ public final class ChangesFamily implements TableFamily {
   }
 
   @Override
-  public boolean hasFlow(DefinitionName definition) {
-    return definition.kind().equals(SinkKind.KIND.name());
+  public Optional<MeasuredFlow.Resolver> measuredFlow(DefinitionName definition) {
+    return TableFamily.super
+        .measuredFlow(definition)
+        .filter(any -> definition.kind().equals(SinkKind.KIND.name()));
   }
 
   @Override

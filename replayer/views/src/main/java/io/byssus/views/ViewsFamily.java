@@ -6,6 +6,7 @@ import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.OperationTask;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.runtime.Meters;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.flow.FlowContext;
 import io.byssus.tables.flow.GenerationFlow;
@@ -18,6 +19,7 @@ import io.byssus.views.service.ViewService;
 import io.byssus.views.spec.ViewSpec;
 import io.grpc.BindableService;
 import java.util.List;
+import java.util.function.DoubleSupplier;
 
 /** Registers materialised views. */
 public final class ViewsFamily implements TableFamily {
@@ -39,6 +41,14 @@ public final class ViewsFamily implements TableFamily {
   @Override
   public boolean canSleep(RunnableGeneration generation) {
     return true;
+  }
+
+  @Override
+  public void exportStaleness(Meters meters, DoubleSupplier seconds) {
+    meters.seconds(
+        "byssus.views.staleness",
+        "The readable documents include every commit of their databases that is older than this",
+        seconds);
   }
 
   @Override

@@ -1,11 +1,14 @@
 package io.byssus.definitions.family;
 
 import io.byssus.definitions.DefinitionKind;
+import io.byssus.definitions.DefinitionName;
+import io.byssus.runtime.Meters;
 import io.grpc.BindableService;
 import io.grpc.MethodDescriptor;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.DoubleSupplier;
 
 /**
  * The registration point of a feature family: its kinds of definitions, its gRPC services and the
@@ -80,6 +83,20 @@ public interface Family {
   default boolean canSleep(RunnableGeneration generation) {
     return false;
   }
+
+  /**
+   * How replayers measure the freshness of a definition. Empty if it has none, or if its run
+   * reports its own.
+   */
+  default Optional<MeasuredFlow.Resolver> measuredFlow(DefinitionName definition) {
+    return Optional.empty();
+  }
+
+  /**
+   * Registers the family's own gauge for the age of a measured generation, if it has one. The name
+   * must end with {@code .staleness}, which keeps the gauge current during a sleep.
+   */
+  default void exportStaleness(Meters meters, DoubleSupplier seconds) {}
 
   /**
    * Starts to monitor the outside objects of a generation that is paused, frozen or being removed.

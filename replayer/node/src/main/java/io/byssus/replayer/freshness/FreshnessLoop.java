@@ -2,6 +2,7 @@ package io.byssus.replayer.freshness;
 
 import io.byssus.clustermap.Threads;
 import io.byssus.definitions.family.Family;
+import io.byssus.definitions.family.MeasuredFlow;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.proto.definitions.v1.PartStatus;
@@ -11,10 +12,6 @@ import io.byssus.runtime.FreshnessReports;
 import io.byssus.runtime.Meters;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.kafka.Topics;
-import io.byssus.tables.TableGeneration;
-import io.byssus.tables.TableKind.Trait;
-import io.byssus.tables.flow.FlowContext;
-import io.byssus.tables.flow.TableFamily;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Clock;
 import java.time.Duration;
@@ -38,9 +35,6 @@ import org.apache.kafka.common.TopicPartition;
  * thread, and a pool for passes. Thread-safe.
  */
 public final class FreshnessLoop implements AutoCloseable {
-  /** The released gauge of views. Unlike the meters of a run, it lasts through sleeps. */
-  public static final String VIEW_GAUGE = "byssus.views.staleness";
-
   private static final Duration STEP = Duration.ofMillis(250);
   private static final Duration KAFKA_TIMEOUT = Duration.ofSeconds(10);
   private static final int PASS_THREADS = 4;
@@ -105,8 +99,7 @@ public final class FreshnessLoop implements AutoCloseable {
   public void follow(List<Subject> subjects, Set<Integer> existing) {
     Set<Integer> gone = new HashSet<>(hosted.keySet());
     for (Subject subject : subjects) {
-      if (subject.family instanceof TableFamily family
-          && family.hasFlow(subject.generation.definition())) {
+      if (subject.family.measuredFlow(subject.generation.definition()).isPresent()) {
         gone.remove(subject.generation.number());
         follow(hosted.computeIfAbsent(subject.generation.number(), Hosted::new), subject);
       }
@@ -122,7 +115,7 @@ public final class FreshnessLoop implements AutoCloseable {
     if (measures != one.measurement.isPresent()) {
       one.measurement = measures ? Optional.of(newMeasurement(one)) : Optional.empty();
     }
-    boolean exports = Trait.DOCUMENTS.holdsFor(generation.definition()) && !generation.paused();
+    boolean exports = !generation.paused();
     if (exports != one.gauge.isPresent()) {
       one.gauge.ifPresent(Meters::close);
       one.gauge = exports ? Optional.of(newGauge(one)) : Optional.empty();
@@ -140,29 +133,27 @@ public final class FreshnessLoop implements AutoCloseable {
   }
 
   private MeasuredFlow resolve(Subject subject) {
-    FlowContext context = flowContext(subject.context.get());
-    TableGeneration generation =
-        context.generation(subject.generation.definition(), subject.generation.number());
-    return MeasuredFlow.of(
-        generation, ((TableFamily) subject.family).flow(generation, context), context);
+    ReplayerContext context = subject.context.get();
+    return subject
+        .family
+        .measuredFlow(subject.generation.definition())
+        .orElseThrow()
+        .resolve(subject.generation, topics(context), context);
   }
 
-  private synchronized FlowContext flowContext(ReplayerContext context) {
+  private synchronized Topics topics(ReplayerContext context) {
     if (topics == null) {
       topics = context.kafka().topics(context.clusterName(), KAFKA_TIMEOUT);
     }
-    return FlowContext.of(context, topics);
+    return topics;
   }
 
-  private Meters newGauge(Hosted view) {
-    String name = view.subject.generation.definition().name();
-    return new Meters(
-            metrics, "definition", name, "generation", Integer.toUnsignedString(view.number))
-        .seconds(
-            VIEW_GAUGE,
-            "The readable documents include every commit of their databases that is older than"
-                + " this",
-            () -> view.stalenessMs() / 1e3);
+  private Meters newGauge(Hosted one) {
+    String name = one.subject.generation.definition().name();
+    var meters =
+        new Meters(metrics, "definition", name, "generation", Integer.toUnsignedString(one.number));
+    one.subject.family.exportStaleness(meters, () -> one.stalenessMs() / 1e3);
+    return meters;
   }
 
   private FreshnessReport known(int generation) {

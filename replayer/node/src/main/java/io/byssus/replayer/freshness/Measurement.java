@@ -1,6 +1,7 @@
 package io.byssus.replayer.freshness;
 
 import io.byssus.definitions.DefinitionName;
+import io.byssus.definitions.family.MeasuredFlow;
 import io.byssus.proto.definitions.v1.InputFreshness;
 import io.byssus.proto.internal.v1.FreshnessReport;
 import io.byssus.runtime.FreshnessReports;
@@ -140,10 +141,19 @@ final class Measurement {
   }
 
   private InputFreshness inputTime(DefinitionName input) {
-    return InputTimes.of(
-        input,
-        reports.apply(inputs.get(input)),
-        flow == null ? Map.of() : flow.tables().getOrDefault(input, Map.of()));
+    FreshnessReport whole = reports.apply(inputs.get(input));
+    FreshnessReport used = flow == null ? whole : flow.narrow().apply(input, whole);
+    boolean silent = whole.getAsOfMs() == 0 && whole.getHeldBy().isEmpty();
+    return InputFreshness.newBuilder()
+        .setKind(input.kind())
+        .setName(input.name())
+        .setAsOfMs(used.getAsOfMs())
+        .setHeldBy(
+            silent
+                ? FreshnessReports.obstacle(
+                    input.kind(), input.name(), "it has not reported its freshness")
+                : used.getHeldBy())
+        .build();
   }
 
   /**

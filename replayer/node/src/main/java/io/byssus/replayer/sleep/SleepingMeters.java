@@ -1,7 +1,6 @@
 package io.byssus.replayer.sleep;
 
 import io.byssus.proto.internal.v1.SleepingMeter;
-import io.byssus.replayer.freshness.FreshnessLoop;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
@@ -47,13 +46,16 @@ final class SleepingMeters implements AutoCloseable {
     }
   }
 
-  /** The current meters of a generation. */
+  /**
+   * The current meters of a generation, without its staleness, which is measured during a sleep
+   * too.
+   */
   static List<SleepingMeter> save(MeterRegistry registry, int generation) {
     String number = Integer.toUnsignedString(generation);
     return registry.getMeters().stream()
         .filter(meter -> meter instanceof Gauge || meter instanceof FunctionCounter)
         .filter(meter -> number.equals(meter.getId().getTag("generation")))
-        .filter(meter -> !meter.getId().getName().equals(FreshnessLoop.VIEW_GAUGE))
+        .filter(meter -> !meter.getId().getName().endsWith(".staleness"))
         .map(SleepingMeters::save)
         .toList();
   }

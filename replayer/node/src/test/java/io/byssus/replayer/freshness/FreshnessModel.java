@@ -3,11 +3,10 @@ package io.byssus.replayer.freshness;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.definitions.DefinitionName;
+import io.byssus.definitions.family.MeasuredFlow;
 import io.byssus.proto.internal.v1.FreshnessReport;
 import io.byssus.proto.internal.v1.HeldTable;
 import io.byssus.runtime.FreshnessReports;
-import io.byssus.tables.ColumnUse;
-import io.byssus.tables.TableName;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -29,7 +28,6 @@ final class FreshnessModel {
   /** The rules that can be switched off. */
   enum Rule {
     ROOTS_FIRST,
-    HELD_TABLES,
     NEW_TABLES,
     NEW_PARTITIONS
   }
@@ -75,10 +73,6 @@ final class FreshnessModel {
     return new TopicPartition(topic, 0);
   }
 
-  private static TableName table(String name) {
-    return new TableName("shop", name);
-  }
-
   /** Runs random steps. */
   void run(int steps) {
     for (int step = 0; step < steps; step++) {
@@ -121,7 +115,7 @@ final class FreshnessModel {
         FreshnessReport.newBuilder()
             .setAsOfMs(sourceMs)
             .setTablesDigest(rules.contains(Rule.NEW_TABLES) ? tables.size() : 0);
-    if (heldMs >= 0 && rules.contains(Rule.HELD_TABLES)) {
+    if (heldMs >= 0) {
       report.addHeldTables(
           HeldTable.newBuilder()
               .setDatabase("shop")
@@ -217,13 +211,13 @@ final class FreshnessModel {
     private MeasuredFlow resolve() {
       failSometimes();
       Set<TopicPartition> inputs = partitions();
-      var use = usesNote ? ColumnUse.WHOLE_ROWS : new ColumnUse(Set.of("amount"), false);
-      return new MeasuredFlow(
-          Map.of(
-              SOURCE, roots.stream().collect(Collectors.toMap(FreshnessModel::table, any -> use))),
-          inputs,
-          roots.contains(EVENTS),
-          () -> pass(inputs));
+      return new MeasuredFlow(inputs, roots.contains(EVENTS), this::narrow, () -> pass(inputs));
+    }
+
+    private FreshnessReport narrow(DefinitionName input, FreshnessReport report) {
+      return usesNote && report.getHeldTablesCount() > 0
+          ? report.toBuilder().setAsOfMs(report.getHeldTables(0).getAsOfMs()).build()
+          : report;
     }
 
     private MeasuredFlow.Pass pass(Set<TopicPartition> inputs) {

@@ -2,13 +2,20 @@ package io.byssus.tables.flow;
 
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.Family;
+import io.byssus.definitions.family.MeasuredFlow;
 import io.byssus.tables.TableGeneration;
+import java.util.Optional;
 
 /** A family with definitions that read tables, or whose results are tables. */
 public interface TableFamily extends Family {
-  /** Whether one of the family's definitions has a {@link #flow}, and so has measured results. */
-  default boolean hasFlow(DefinitionName definition) {
-    return true;
+  @Override
+  default Optional<MeasuredFlow.Resolver> measuredFlow(DefinitionName definition) {
+    return Optional.of(
+        (running, topics, replayer) -> {
+          FlowContext context = FlowContext.of(replayer, topics);
+          TableGeneration generation = context.generation(definition, running.number());
+          return MeasuredFlows.of(generation, flow(generation, context), context);
+        });
   }
 
   /**

@@ -1,9 +1,8 @@
-package io.byssus.replayer.freshness;
+package io.byssus.tables.flow;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.byssus.definitions.DefinitionName;
-import io.byssus.proto.definitions.v1.InputFreshness;
 import io.byssus.proto.internal.v1.FreshnessReport;
 import io.byssus.proto.internal.v1.HeldTable;
 import io.byssus.tables.ColumnUse;
@@ -12,7 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-final class InputTimesTest {
+final class HeldTablesTest {
   private static final FreshnessReport REPORT =
       FreshnessReport.newBuilder()
           .setAsOfMs(900)
@@ -24,8 +23,8 @@ final class InputTimesTest {
                   .addChangedColumns("note"))
           .build();
 
-  private static InputFreshness read(String table, String column) {
-    return InputTimes.of(
+  private static FreshnessReport read(String table, String column) {
+    return HeldTables.narrow(
         new DefinitionName("ChangeSource", "shop"),
         REPORT,
         Map.of(new TableName("shop", table), new ColumnUse(Set.of(column), false)));

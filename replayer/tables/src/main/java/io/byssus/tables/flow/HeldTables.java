@@ -1,7 +1,6 @@
-package io.byssus.replayer.freshness;
+package io.byssus.tables.flow;
 
 import io.byssus.definitions.DefinitionName;
-import io.byssus.proto.definitions.v1.InputFreshness;
 import io.byssus.proto.internal.v1.FreshnessReport;
 import io.byssus.proto.internal.v1.HeldTable;
 import io.byssus.runtime.FreshnessReports;
@@ -12,26 +11,15 @@ import io.byssus.tables.TableName;
 import java.util.Map;
 import java.util.Set;
 
-/** Determines how current an input is for one of its readers. */
-final class InputTimes {
-  private InputTimes() {}
+/** Applies the held tables of a change source to one of its readers. */
+final class HeldTables {
+  private HeldTables() {}
 
-  /**
-   * The time before which an input's topics contain every change of the columns that are used.
-   *
-   * @param report the default instance if the input has reported nothing
-   */
-  static InputFreshness of(
+  /** The time before which an input's topics contain every change of the columns that are used. */
+  static FreshnessReport narrow(
       DefinitionName input, FreshnessReport report, Map<TableName, ColumnUse> used) {
-    InputFreshness.Builder time =
-        InputFreshness.newBuilder()
-            .setKind(input.kind())
-            .setName(input.name())
-            .setAsOfMs(report.getAsOfMs())
-            .setHeldBy(report.getHeldBy());
-    if (report.getAsOfMs() == 0 && report.getHeldBy().isEmpty()) {
-      time.setHeldBy(obstacle(input, "it has not reported its freshness"));
-    }
+    FreshnessReport.Builder time =
+        FreshnessReport.newBuilder().setAsOfMs(report.getAsOfMs()).setHeldBy(report.getHeldBy());
     for (HeldTable held : report.getHeldTablesList()) {
       var table = new TableName(held.getDatabase(), held.getTable());
       if (used.containsKey(table)
@@ -39,7 +27,7 @@ final class InputTimes {
           && held.getAsOfMs() < time.getAsOfMs()) {
         time.setAsOfMs(held.getAsOfMs());
         if (report.getHeldBy().isEmpty()) {
-          time.setHeldBy(obstacle(input, cause(held, table)));
+          time.setHeldBy(FreshnessReports.obstacle(input.kind(), input.name(), cause(held, table)));
         }
       }
     }
@@ -57,9 +45,5 @@ final class InputTimes {
     return held.getLeftOut()
         ? "it cannot capture the table " + table
         : Probe.REREADING + " of the table " + table + " again";
-  }
-
-  private static String obstacle(DefinitionName input, String cause) {
-    return FreshnessReports.obstacle(input.kind(), input.name(), cause);
   }
 }

@@ -1,17 +1,12 @@
-package io.byssus.replayer.freshness;
+package io.byssus.tables.flow;
 
-import io.byssus.definitions.DefinitionName;
+import io.byssus.definitions.family.MeasuredFlow;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeTopics;
-import io.byssus.tables.ColumnUse;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableInput;
-import io.byssus.tables.TableName;
 import io.byssus.tables.TopicClock.Deferred;
 import io.byssus.tables.TopicClock.Stage;
-import io.byssus.tables.flow.FlowBarrier;
-import io.byssus.tables.flow.FlowContext;
-import io.byssus.tables.flow.GenerationFlow;
 import java.time.Clock;
 import java.util.HashSet;
 import java.util.List;
@@ -23,24 +18,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
-/**
- * What a {@link Measurement} needs of a generation's own flow.
- *
- * @param tables the tables that it reads, by their definitions
- * @param inputs the partitions of those tables and of its event topics
- * @param passes starts a pass through its stages
- */
-record MeasuredFlow(
-    Map<DefinitionName, Map<TableName, ColumnUse>> tables,
-    Set<TopicPartition> inputs,
-    boolean readsEvents,
-    Supplier<Pass> passes) {
-
-  /** Awaits the results of the input that exists at its first step. */
-  interface Pass {
-    /** Returns what it is waiting for, or empty once it has passed. May block, and may throw. */
-    Optional<String> step();
-  }
+/** Turns the flow through a generation into what a measurement of its freshness needs. */
+final class MeasuredFlows {
+  private MeasuredFlows() {}
 
   /**
    * Converts the flow of a family.
@@ -51,7 +31,7 @@ record MeasuredFlow(
     List<Stage> stages =
         Stream.concat(flow.computing().stream(), flow.serving().stream())
             .distinct()
-            .map(MeasuredFlow::withoutProbes)
+            .map(MeasuredFlows::withoutProbes)
             .toList();
     Set<String> tableTopics = new HashSet<>();
     flow.tables()
@@ -76,9 +56,10 @@ record MeasuredFlow(
       }
     }
     return new MeasuredFlow(
-        flow.tables(),
         inputs,
         readsEvents,
+        (input, report) ->
+            HeldTables.narrow(input, report, flow.tables().getOrDefault(input, Map.of())),
         () -> new StagePass(new FlowBarrier(context, Clock.systemUTC(), stages), flow.delivery()));
   }
 
@@ -89,7 +70,7 @@ record MeasuredFlow(
         : stage;
   }
 
-  private static final class StagePass implements Pass {
+  private static final class StagePass implements MeasuredFlow.Pass {
     private final FlowBarrier stages;
     private final Supplier<BooleanSupplier> delivery;
 
