@@ -9,7 +9,8 @@ import java.util.regex.Pattern;
  */
 public final class MetricFacts {
   /** Matches a source file that may register meters. */
-  public static final Pattern REGISTERS_METERS = Pattern.compile("(?i)gauge|counter|timer");
+  public static final Pattern REGISTERS_METERS =
+      Pattern.compile("(?i)gauge|counter|timer|\\bMeters\\b");
 
   /** Matches a metric name as a string literal; group 1 is the name. */
   public static final Pattern NAME = Pattern.compile("\"(byssus(\\.[a-z0-9]+){2,})\"");

@@ -25,8 +25,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
-import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.ApiException;
 
 /**
  * Runs the {@link Measurement}s of a replayer's generations, whether they are awake or asleep. The
@@ -216,16 +216,21 @@ public final class FreshnessLoop implements AutoCloseable {
     all.forEach(this::advance);
   }
 
-  /** Omits the partitions that are missing or offline, which would fail the whole request. */
+  /**
+   * Omits the partitions that are missing, forbidden or offline, which would fail the whole
+   * request. Their readers report that.
+   */
   private void readEnds(Set<String> names, Map<String, Map<TopicPartition, Long>> ends) {
     if (names.isEmpty()) {
       return;
     }
     List<TopicPartition> online = new ArrayList<>();
-    for (TopicDescription topic : topics.describe(List.copyOf(names))) {
-      topic.partitions().stream()
+    for (var topic : topics.admin().describeTopics(names).topicNameValues().entrySet()) {
+      Topics.getUnless(ApiException.class, topic.getValue(), "describe topic " + topic.getKey())
+          .stream()
+          .flatMap(found -> found.partitions().stream())
           .filter(Topics::isOnline)
-          .forEach(one -> online.add(new TopicPartition(topic.name(), one.partition())));
+          .forEach(one -> online.add(new TopicPartition(topic.getKey(), one.partition())));
     }
     topics
         .ends(online)
