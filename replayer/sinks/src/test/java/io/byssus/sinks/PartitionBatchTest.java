@@ -1,10 +1,16 @@
 package io.byssus.sinks;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.tables.ColumnUse;
 import io.byssus.tables.ControlRecords;
+import io.byssus.tables.TableName;
+import io.byssus.tables.TableRecord;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.Test;
 
@@ -22,6 +28,27 @@ class PartitionBatchTest {
     assertEquals(
         List.of(new PartitionBatch.Remove(new Sweep(5, List.of()))),
         PartitionBatch.of(List.of(end(5))).steps());
+  }
+
+  @Test
+  void onlyAReaderOfCutsAppliesLoggedValues() {
+    var table = new TableName("d", "t");
+    var from = new TablePartition(table, 0, 1, true, true);
+    String value = "{'op':'u','logged':{'row':null,'omitted':[]},'after':{'id':1}}";
+    var records = List.of(new ConsumerRecord<>("topic", 0, 0, json("{'id':1}"), json(value)));
+
+    assertInstanceOf(
+        TableRecord.Written.class, row(new BatchCarrier(null, null).read(from, records)));
+    var atCuts = new BatchCarrier(null, null, Map.of(table, ColumnUse.WHOLE_ROWS));
+    assertInstanceOf(TableRecord.Deleted.class, row(atCuts.read(from, records)));
+  }
+
+  private static byte[] json(String text) {
+    return text.replace('\'', '"').getBytes(StandardCharsets.UTF_8);
+  }
+
+  private static TableRecord row(PartitionBatch batch) {
+    return ((PartitionBatch.Write) batch.steps().get(0)).changes().latest().get(0).state();
   }
 
   private static ConsumerRecord<byte[], byte[]> end(long begin) {

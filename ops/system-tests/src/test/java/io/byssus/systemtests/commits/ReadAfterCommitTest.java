@@ -69,6 +69,7 @@ final class ReadAfterCommitTest {
           Applications.run(banks.size(), i -> checkRowsThatAreReadAgain(client, banks.get(i)));
           checkSwitch(client, banks.get(2));
           checkDefaults(client, banks);
+          BusyLargeRow.check(client, banks.get(0));
           whole.awaitServed();
           Applications.run(banks.size(), i -> checkMigrations(client, whole, banks.get(i)));
           whole.run(seed, () -> whole.updates.get() >= 500);

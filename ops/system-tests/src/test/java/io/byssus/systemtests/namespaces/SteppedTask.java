@@ -1,9 +1,10 @@
 package io.byssus.systemtests.namespaces;
 
-import io.byssus.changes.namespace.ClusterClients;
+import io.byssus.changes.database.ClusterClients;
 import io.byssus.changes.source.ChangeSourceConfig;
 import io.byssus.changes.source.ChangeSourceTask;
 import io.byssus.client.ByssusClient;
+import io.byssus.model.Formats;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
@@ -49,7 +50,7 @@ final class SteppedTask implements AutoCloseable, SourceTaskContext, OffsetStora
     config.replaceAll((setting, value) -> value.replace("${kafka:bootstrap.servers}", kafka));
     topics = ChangeTopics.of("test", origin.name(), 1);
     this.rows = rows;
-    client = ClusterClients.register(config, cluster);
+    client = ClusterClients.register(config, cluster, () -> Formats.HIGHEST);
     producer =
         new KafkaProducer<>(
             Map.of("bootstrap.servers", kafka, "max.request.size", 3 << 20),

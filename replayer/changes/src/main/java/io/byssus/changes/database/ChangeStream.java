@@ -1,6 +1,7 @@
 package io.byssus.changes.database;
 
 import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.StaleColumns;
 import io.byssus.tables.TableName;
 import java.time.Duration;
 import java.util.Collection;
@@ -123,9 +124,12 @@ public interface ChangeStream {
     return Set.of();
   }
 
-  /** Whether returned rows of a table may be newer than the last {@link CommitMark}. */
-  default boolean isAhead(TableName table) {
-    return false;
+  /**
+   * The columns in which returned rows of a table may be newer than the last {@link CommitMark},
+   * even with their {@linkplain RowChange#logged logged values}.
+   */
+  default StaleColumns ahead(TableName table) {
+    return StaleColumns.NONE;
   }
 
   /** Opens a copy of a table while the stream continues; empty if the table does not exist now. */

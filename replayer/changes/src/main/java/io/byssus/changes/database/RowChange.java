@@ -1,5 +1,6 @@
 package io.byssus.changes.database;
 
+import io.byssus.tables.LoggedRow;
 import io.byssus.tables.TableName;
 import java.util.Map;
 import org.apache.kafka.connect.source.SourceRecord;
@@ -25,6 +26,7 @@ public final class RowChange extends SourceRecord {
   private final LogPosition position;
   private final long millis;
   private boolean reread;
+  private LoggedRow logged;
 
   /**
    * Creates a change.
@@ -55,10 +57,16 @@ public final class RowChange extends SourceRecord {
     this.millis = millis;
   }
 
-  /** Sets whether the row was read after a later commit, and returns this change. */
-  public RowChange reread(boolean later) {
+  /** Sets {@link #isReread} and {@link #logged}, and returns this change. */
+  public RowChange reread(boolean later, LoggedRow loggedRow) {
     reread = later;
+    logged = loggedRow;
     return this;
+  }
+
+  /** The row according to the log, if {@link #row} may be newer; otherwise null. */
+  public LoggedRow logged() {
+    return logged;
   }
 
   /** Whether the row can be that of a commit after {@link #millis}. */

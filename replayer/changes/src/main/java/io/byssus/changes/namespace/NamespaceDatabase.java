@@ -1,6 +1,7 @@
 package io.byssus.changes.namespace;
 
 import io.byssus.changes.database.ChangeStream;
+import io.byssus.changes.database.ClusterClients;
 import io.byssus.changes.database.Database;
 import io.byssus.changes.database.DatabaseCheck;
 import io.byssus.changes.database.TableReader;

@@ -25,21 +25,17 @@ final class Changes {
    * @param op null for a truncation
    * @param row null if the event lacks values
    * @param before null unless the replica identity is FULL
-   * @param later whether the row is that of a later transaction than the event's
+   * @param layout that of the event's values
    */
   @SuppressWarnings("ArrayRecordComponent")
   record Change(
       Event event,
       TableDefinition table,
+      RowLayout layout,
       Op op,
       List<String> key,
       Row row,
-      byte[] before,
-      boolean later) {
-    Change(Event event, TableDefinition table, Op op, List<String> key, Row row, byte[] before) {
-      this(event, table, op, key, row, before, false);
-    }
-
+      byte[] before) {
     long lsn() {
       return event.transaction().lsn();
     }
@@ -48,15 +44,10 @@ final class Changes {
   /**
    * How the events of a relation are converted.
    *
-   * @param lacksColumns whether the events omit generated columns that are captured
    * @param enums the indexes of the captured enum columns
    */
   private record Format(
-      Relation relation,
-      TableDefinition table,
-      RowLayout layout,
-      boolean lacksColumns,
-      List<Integer> enums) {}
+      Relation relation, TableDefinition table, RowLayout layout, List<Integer> enums) {}
 
   private final TableTracker tracker;
   private final Selection selection;
@@ -85,7 +76,7 @@ final class Changes {
     if (format == null) {
       tracker.skip(table, event, "its name, its key or its hidden columns have changed");
     } else if (event.kind() == Kind.TRUNCATE) {
-      changes.add(new Change(event, table, null, null, null, null));
+      changes.add(new Change(event, table, format.layout, null, null, null, null));
     } else if (!addRow(event, format, changes)) {
       tracker.skip(table, event, "a change lacks the key of its row");
     }
@@ -107,20 +98,22 @@ final class Changes {
     if ((old != null && oldKey == null) || (values != null && key == null)) {
       return false;
     }
-    boolean hasBefore = event.oldIsFull() && !format.lacksColumns && layout.isComplete(old);
+    boolean hasBefore = event.oldIsFull() && layout.isComplete(old);
     byte[] before = hasBefore ? layout.columns(old) : null;
     boolean removes = oldKey != null && !oldKey.equals(key);
     if (removes) {
       changes.add(
-          new Change(event, format.table, Op.DELETE, oldKey, layout.row(oldKey, null), before));
+          new Change(
+              event, format.table, layout, Op.DELETE, oldKey, layout.row(oldKey, null), before));
     }
     if (key != null) {
       boolean creates = removes || event.kind() == Kind.INSERT;
-      Row row = !format.lacksColumns && layout.isComplete(values) ? layout.row(key, values) : null;
+      Row row = layout.isComplete(values) ? layout.row(key, values) : null;
       changes.add(
           new Change(
               event,
               format.table,
+              layout,
               creates ? Op.CREATE : Op.UPDATE,
               key,
               row,
@@ -170,9 +163,6 @@ final class Changes {
     if (later ? selection.mayExposeLater(table, sent) : selection.mayExpose(table, sent)) {
       return null;
     }
-    boolean lacksColumns =
-        new TableQuery(table, selection)
-            .columns().stream().anyMatch(c -> c.generated() && !sent.contains(c.name()));
     Stream<Column> expected =
         table.columns().stream().filter(c -> !c.generated() || sent.contains(c.name()));
     tracker.compare(
@@ -180,12 +170,7 @@ final class Changes {
     List<Integer> enums =
         table.content().labels().keySet().stream().map(sent::indexOf).filter(i -> i >= 0).toList();
     format =
-        new Format(
-            relation,
-            table,
-            new RowLayout(table, relation.columns(), selection),
-            lacksColumns,
-            enums);
+        new Format(relation, table, new RowLayout(table, relation.columns(), selection), enums);
     formats.put(relation.oid(), format);
     return format;
   }

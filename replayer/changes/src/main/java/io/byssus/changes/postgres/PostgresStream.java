@@ -9,6 +9,7 @@ import io.byssus.changes.database.TableCopy;
 import io.byssus.changes.database.UnreadableLogException;
 import io.byssus.changes.postgres.WalReader.DivergedException;
 import io.byssus.runtime.Await;
+import io.byssus.tables.StaleColumns;
 import io.byssus.tables.TableName;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -231,8 +232,8 @@ final class PostgresStream implements ChangeStream {
   }
 
   @Override
-  public boolean isAhead(TableName table) {
-    return follower.isAhead(table);
+  public StaleColumns ahead(TableName table) {
+    return follower.ahead(table);
   }
 
   @Override

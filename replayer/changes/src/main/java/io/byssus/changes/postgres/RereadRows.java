@@ -1,10 +1,14 @@
 package io.byssus.changes.postgres;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import io.byssus.changes.database.Row;
 import io.byssus.changes.database.RowChange.Op;
 import io.byssus.changes.postgres.Changes.Change;
+import io.byssus.model.Limits;
+import io.byssus.tables.LoggedRow;
 import io.byssus.tables.StaleColumns;
+import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -17,6 +21,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -27,6 +32,9 @@ import java.util.stream.Stream;
  * could produce a row that never existed. The current state may be newer than the stream, and the
  * key is then <em>ahead</em>: until the stream has passed the moment of the read, each change of
  * the key is replaced as well, so that the row never goes back to an older state.
+ *
+ * <p>Readers of cuts need the state at the stream's position instead, so a replaced change also
+ * carries its {@link LoggedRow}. See decision 0080.
  */
 final class RereadRows {
   private static final int MAX_KEYS_PER_READ = 256;
@@ -40,10 +48,35 @@ final class RereadRows {
   private record Key(long table, List<String> texts) {}
 
   /** A row as it is now, and the transaction that wrote it; 0 if the row does not exist. */
-  private record Current(Row row, int xid) {}
+  private record Current(Row row, int xid) {
+    boolean isWrittenBy(Change change) {
+      return xid == change.event().transaction().xid();
+    }
+  }
+
+  /**
+   * The changes of a key that one record replaces. No cut lies between them.
+   *
+   * @param open whether they belong to a transaction that may continue in the next poll
+   */
+  private record Run(Key key, boolean open) {}
+
+  /**
+   * A change that has its row.
+   *
+   * @param later whether the row may be that of a later transaction than the event's
+   * @param logged null if readers of cuts use the row as it is
+   */
+  record Completed(Change change, boolean later, LoggedRow logged) {
+    static Completed unchanged(Change change) {
+      return new Completed(change, false, null);
+    }
+  }
 
   private final Catalog catalog;
   private final TableTracker tracker;
+  private final BooleanSupplier writesLoggedRows;
+  private final ColumnsAhead columns = new ColumnsAhead();
 
   // Each of these maps to the LSN up to which changes are replaced.
   private final Map<Key, Long> keys = new HashMap<>();
@@ -55,12 +88,15 @@ final class RereadRows {
   private int keysPerRead = 16;
 
   /** Continues from a result of {@link #state}. */
-  RereadRows(Catalog catalog, TableTracker tracker, String state) {
+  RereadRows(
+      Catalog catalog, TableTracker tracker, BooleanSupplier writesLoggedRows, String state) {
     this.catalog = catalog;
     this.tracker = tracker;
+    this.writesLoggedRows = writesLoggedRows;
     this.state = state;
     someKeys.putAll(parse(state));
     allKeys.putAll(someKeys);
+    someKeys.forEach(columns::addAll);
   }
 
   /** Returns the LSNs in a result of {@link #state}, by the OIDs of their tables. */
@@ -84,14 +120,15 @@ final class RereadRows {
         ? List.of()
         : List.of(
             ("webhooks and subscribers have missed intermediate states of rows in %d of the tables"
-                 + " (%s), because the WAL omits unchanged large values and generated columns. To"
-                 + " capture every change, run ALTER TABLE ... REPLICA IDENTITY FULL, and list"
-                 + " generated columns in 'leaveOutColumns'")
+                    + " (%s), because the WAL omits unchanged large values and generated columns. To"
+                    + " capture every change, run ALTER TABLE ... REPLICA IDENTITY FULL, and list"
+                    + " generated columns in 'leaveOutColumns'")
                 .formatted(merged.size(), String.join(", ", Iterables.limit(merged, MAX_NAMED))));
   }
 
   /** Forgets the reads that the stream has passed. */
   void advance(long lsn) {
+    columns.advance(lsn);
     allKeys.values().removeIf(until -> until <= lsn);
     keys.values().removeIf(until -> until <= lsn);
     if (someKeys.values().removeIf(until -> until <= lsn)) {
@@ -101,25 +138,28 @@ final class RereadRows {
 
   /** Whether rows of the change's table may have been published in a later state. */
   boolean isAnyAhead(Change change) {
-    return isAnyAhead(change.table(), change.lsn());
+    return change.lsn() < someKeys.getOrDefault(change.table().oid(), 0L);
   }
 
-  /** Whether published rows may reflect a transaction that committed at or after an LSN. */
-  boolean isAnyAhead(TableDefinition table, long lsn) {
-    return lsn < someKeys.getOrDefault(table.oid(), 0L);
+  /** See {@link ColumnsAhead#at}. */
+  StaleColumns ahead(TableDefinition table, long lsn) {
+    return columns.at(table.oid(), lsn);
   }
 
   /** Whether a published row may already reflect an event that has not been processed. */
   boolean mayBeAhead(Pgoutput.Event event, TableDefinition table) {
-    List<TableDefinition.Column> columns = event.relation().columns();
+    if (event.relation().oid() != table.oid()) {
+      return false;
+    }
+    List<TableDefinition.Column> sent = event.relation().columns();
     if (event.kind() == Pgoutput.Kind.TRUNCATE
-        || !columns.stream()
+        || !sent.stream()
             .map(TableDefinition.Column::name)
             .toList()
             .containsAll(table.keyNames())) {
       return true;
     }
-    var layout = new RowLayout(table, columns, catalog.selection());
+    var layout = new RowLayout(table, sent, catalog.selection());
     return Stream.of(event.old(), event.values())
         .filter(Objects::nonNull)
         .map(layout::key)
@@ -143,8 +183,11 @@ final class RereadRows {
   /**
    * Removes some changes from the head of a queue, and returns them completed. The transactions of
    * all changes in the queue must be visible to the session.
+   *
+   * @param received the transactions before this LSN have no changes beyond the queue
    */
-  List<Change> complete(Session session, Deque<Change> queue) throws SQLException {
+  List<Completed> complete(Session session, Deque<Change> queue, long received)
+      throws SQLException {
     List<Change> taken = new ArrayList<>();
     Map<Key, Change> last = new LinkedHashMap<>();
     while (!queue.isEmpty() && last.size() < keysPerRead) {
@@ -155,37 +198,79 @@ final class RereadRows {
       }
     }
     if (last.isEmpty()) {
-      return taken;
+      return taken.stream().map(Completed::unchanged).toList();
     }
     Map<Key, Current> current = read(session, last);
-    List<Change> completed = new ArrayList<>();
+    boolean logs = writesLoggedRows.getAsBoolean();
+    // If the poll ends here, its cut can lie before the last transaction.
+    long open = queue.isEmpty() ? received : taken.get(taken.size() - 1).lsn();
+    List<Change> kept = new ArrayList<>();
+    Map<Run, Integer> places = new HashMap<>();
+    Map<Integer, Change> runEnds = new HashMap<>();
     Set<Key> replaced = new HashSet<>();
     for (Change change : taken) {
       Key key = key(change);
       if (!needsRead(change) && !replaced.contains(key)) {
-        completed.add(change);
-      } else if (!replaced.add(key)) {
+        kept.add(change);
+        continue;
+      }
+      if (!replaced.add(key)) {
         merged.add(change.table().name().toString());
-      } else if (current.containsKey(key)) {
-        completed.add(replace(change, current.get(key)));
+      }
+      if (current.containsKey(key)) {
+        var run = new Run(key, logs && change.lsn() >= open);
+        if (places.putIfAbsent(run, kept.size()) == null) {
+          kept.add(change);
+        }
+        runEnds.put(places.get(run), change);
       }
     }
     noteAhead(session, last, current);
+    List<Completed> completed = new ArrayList<>(Lists.transform(kept, Completed::unchanged));
+    runEnds.forEach(
+        (place, end) ->
+            completed.set(place, replace(kept.get(place), end, current.get(key(end)), logs)));
     return completed;
   }
 
-  private static Change replace(Change change, Current current) {
-    Row row = current.row;
-    Op written = change.op() == Op.CREATE ? Op.CREATE : Op.UPDATE;
-    Op op = row.columns() == null ? Op.DELETE : written;
-    return new Change(
-        change.event(),
-        change.table(),
-        op,
-        change.key(),
-        row,
-        null,
-        current.xid != change.event().transaction().xid());
+  /** Replaces the changes of a {@link Run}, at the position of its first one. */
+  private Completed replace(Change first, Change end, Current current, boolean logs) {
+    long table = first.table().oid();
+    LoggedRow logged = null;
+    if (!logs) {
+      columns.addAll(table, someKeys.get(table));
+    } else if (!current.isWrittenBy(end)) {
+      logged = logged(end, current.row.columns());
+    }
+    if (first.lsn() != end.lsn()) {
+      // The commits within the run have no record.
+      columns.addAll(table, end.lsn() + 1);
+    }
+    Op written = first.op() == Op.CREATE ? Op.CREATE : Op.UPDATE;
+    Op op = current.row.columns() == null ? Op.DELETE : written;
+    return new Completed(
+        new Change(
+            first.event(), first.table(), first.layout(), op, first.key(), current.row, null),
+        !current.isWrittenBy(first),
+        logged);
+  }
+
+  /** Returns the row after a change, or null if it adds nothing or is too large for a record. */
+  private LoggedRow logged(Change change, byte[] current) {
+    if (change.op() == Op.DELETE) {
+      return current == null ? null : new LoggedRow(Optional.empty(), Set.of());
+    }
+    long table = change.table().oid();
+    byte[] row = change.layout().columns(change.event().values());
+    if (row.length > Limits.MAX_VALUE_BYTES) {
+      if (current == null || current.length <= Limits.MAX_VALUE_BYTES) {
+        columns.addAll(table, someKeys.get(table));
+      }
+      return null;
+    }
+    Set<String> omitted = change.layout().omitted(change.event().values());
+    columns.add(table, omitted, someKeys.get(table));
+    return new LoggedRow(Optional.of(new String(row, StandardCharsets.UTF_8)), omitted);
   }
 
   private void noteAhead(Session session, Map<Key, Change> last, Map<Key, Current> current)
@@ -194,7 +279,7 @@ final class RereadRows {
     for (Map.Entry<Key, Current> read : current.entrySet()) {
       Change change = last.get(read.getKey());
       // Usually the change's own transaction wrote the row, and only its changes remain.
-      boolean own = read.getValue().xid == change.event().transaction().xid();
+      boolean own = read.getValue().isWrittenBy(change);
       if (!own) {
         merged.add(change.table().name().toString());
       }

@@ -7,17 +7,26 @@ import io.byssus.changes.postgres.TableDefinition.Column;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.postgres.PostgresType;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /** Writes rows as JSON, given the output texts of a list of columns. */
 final class RowLayout {
   /** Stands for a TOASTed value that an update did not change. No text can contain NUL. */
   static final String UNCHANGED = "\0";
 
-  private record Field(int index, SerializedString name, PostgresType type, boolean masked) {}
+  private record Field(int index, SerializedString name, PostgresType type, boolean masked) {
+    boolean isOmitted(String[] values) {
+      return !masked && UNCHANGED.equals(values[index]);
+    }
+  }
 
   private final List<Field> key = new ArrayList<>();
   private final List<Field> row = new ArrayList<>();
+
+  /** The captured generated columns whose texts are not supplied. */
+  private final List<String> absent;
 
   /**
    * Creates a layout.
@@ -33,6 +42,12 @@ final class RowLayout {
         row.add(new Field(i, new SerializedString(name), columns.get(i).type(), masked));
       }
     }
+    absent =
+        table.columns().stream()
+            .filter(Column::generated)
+            .map(Column::name)
+            .filter(name -> !names.contains(name) && !selection.leavesOut(table.name(), name))
+            .toList();
     for (String name : table.keyNames()) {
       int i = names.indexOf(name);
       key.add(new Field(i, new SerializedString(name), columns.get(i).type(), false));
@@ -55,11 +70,18 @@ final class RowLayout {
   /** Whether no value is missing that the row's JSON needs. */
   boolean isComplete(String[] values) {
     for (Field field : row) {
-      if (!field.masked && UNCHANGED.equals(values[field.index])) {
+      if (field.isOmitted(values)) {
         return false;
       }
     }
-    return true;
+    return absent.isEmpty();
+  }
+
+  /** The names of the missing values. */
+  Set<String> omitted(String[] values) {
+    Set<String> names = new HashSet<>(absent);
+    row.stream().filter(f -> f.isOmitted(values)).forEach(f -> names.add(f.name.getValue()));
+    return names;
   }
 
   /**
@@ -83,10 +105,14 @@ final class RowLayout {
     return row(key(values), values);
   }
 
+  /** The JSON of the values that are not {@link #omitted}. */
   byte[] columns(String[] values) {
     return RowJson.object(
         json -> {
           for (Field field : row) {
+            if (field.isOmitted(values)) {
+              continue;
+            }
             json.writeFieldName(field.name);
             String value = values[field.index];
             if (value == null) {

@@ -3,6 +3,8 @@ package io.byssus.changes.postgres;
 import com.google.common.collect.ImmutableMap;
 import io.byssus.tables.TableName;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -39,14 +41,32 @@ final class UnreportedDdl {
     this.catalog = catalog;
   }
 
-  /** Returns the tables whose captured values may differ from those under the given definitions. */
-  Set<TableName> find(Session session, List<TableDefinition> tables) throws SQLException {
+  /**
+   * Returns those of some tables that were created, or whose captured values may have changed,
+   * without the tracker having found that.
+   */
+  Set<TableName> find(Session session, TableTracker tracker, Collection<TableName> names)
+      throws SQLException {
+    Set<TableName> found = new HashSet<>();
+    List<TableDefinition> tables = new ArrayList<>();
+    for (TableName name : names) {
+      if (tracker.isSkipping(name)) {
+        continue;
+      }
+      if (tracker.definition(name) != null) {
+        tables.add(tracker.definition(name));
+      } else if (!tracker.exists(name)
+          && catalog.selection().selects(name)
+          && catalog.table(session, name).isPresent()) {
+        // It may replace a dropped or renamed table, whose topic is empty.
+        found.add(name);
+      }
+    }
     long[] oids = tables.stream().mapToLong(TableDefinition::oid).distinct().toArray();
     Map<Long, String> stamps =
         ImmutableMap.copyOf(
             session.query(
                 STAMPS, row -> Map.entry(row.getLong(1), row.getString(2)), (Object) oids));
-    Set<TableName> found = new HashSet<>();
     for (TableDefinition table : tables) {
       var current = new Current(table, stamps.getOrDefault(table.oid(), ""));
       if (current.equals(verified.get(table.name()))

@@ -12,7 +12,9 @@ import io.byssus.changes.database.TableCopy;
 import io.byssus.changes.database.TableNotice;
 import io.byssus.changes.postgres.Changes.Change;
 import io.byssus.changes.postgres.Pgoutput.Event;
+import io.byssus.changes.postgres.RereadRows.Completed;
 import io.byssus.changes.postgres.WalReader.DivergedException;
+import io.byssus.tables.StaleColumns;
 import io.byssus.tables.TableName;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -21,7 +23,6 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -59,7 +60,7 @@ final class WalFollower implements AutoCloseable {
   private RereadRows reread;
   private EventBuffer buffer;
 
-  /** Whether {@link #isAhead} is in use, so that a poll should prepare its result. */
+  /** Whether {@link #ahead} is in use, so that a poll should prepare its result. */
   private boolean looksAhead;
 
   private Event lastEvent;
@@ -101,7 +102,7 @@ final class WalFollower implements AutoCloseable {
             versions, catalog.tables(session), obstacles, catalog.selection().hidesColumns());
     long startLsn = Long.parseLong(session.text("SELECT pg_current_wal_insert_lsn() - '0/0'"));
     changes = new Changes(tracker, catalog.selection(), startLsn);
-    reread = new RereadRows(catalog, tracker, offset.ahead());
+    reread = new RereadRows(catalog, tracker, settings::writesLoggedRows, offset.ahead());
     reports = new TrackerRecords(tracker, partition);
     replication = settings.connectForReplication();
     SenderKeepalive.limitTimeout(replication);
@@ -134,7 +135,7 @@ final class WalFollower implements AutoCloseable {
       fillQueue();
     }
     for (int bytes = 0; !queue.isEmpty() && (bytes < MAX_BYTES || splitsEvent()); ) {
-      for (Change change : reread.complete(session, queue)) {
+      for (Completed change : reread.complete(session, queue, reader.position())) {
         bytes += add(change, records);
       }
     }
@@ -168,7 +169,8 @@ final class WalFollower implements AutoCloseable {
     }
   }
 
-  private int add(Change change, List<SourceRecord> records) {
+  private int add(Completed completed, List<SourceRecord> records) {
+    Change change = completed.change();
     Event event = change.event();
     TableName table = change.table().name();
     if (change.lsn() > offset.lsn()) {
@@ -197,7 +199,7 @@ final class WalFollower implements AutoCloseable {
                 change.before(),
                 position,
                 millis)
-            .reread(change.later()));
+            .reread(completed.later(), completed.logged()));
     return change.row().columns() == null ? 0 : change.row().columns().length;
   }
 
@@ -300,26 +302,20 @@ final class WalFollower implements AutoCloseable {
    * A row that was read again is current after all, if its key has no further change before that
    * read.
    */
-  boolean isAhead(TableName name) {
+  StaleColumns ahead(TableName name) {
     looksAhead = true;
     TableDefinition table = tracker.definition(name);
-    return table != null
-        && reread.isAnyAhead(table, markedLsn)
-        && (offset.changes() > 0
-            || !queue.isEmpty()
-            || buffer.mayContain(
-                offset.reach(),
-                event -> event.relation().oid() == table.oid() && reread.mayBeAhead(event, table)));
+    StaleColumns ahead = table == null ? StaleColumns.NONE : reread.ahead(table, markedLsn);
+    if (ahead.equals(StaleColumns.NONE) || offset.changes() > 0 || !queue.isEmpty()) {
+      return ahead;
+    }
+    return buffer.mayContain(offset.reach(), event -> reread.mayBeAhead(event, table))
+        ? ahead
+        : StaleColumns.NONE;
   }
 
   Set<TableName> unreportedDdl(Collection<TableName> tables) throws SQLException {
-    List<TableDefinition> known =
-        tables.stream()
-            .filter(table -> !isSkipping(table))
-            .map(tracker::definition)
-            .filter(Objects::nonNull)
-            .toList();
-    return session.quickly(() -> unreported.find(session, known));
+    return session.quickly(() -> unreported.find(session, tracker, tables));
   }
 
   /** Whether all transactions that committed before an LSN were returned. */

@@ -6,6 +6,7 @@ import io.byssus.changes.database.RowChange;
 import io.byssus.changes.database.RowJson;
 import io.byssus.model.Limits;
 import io.byssus.tables.ControlRecords;
+import io.byssus.tables.LoggedRow;
 import io.byssus.tables.TableName;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -28,11 +29,17 @@ record Change(String op, byte[] before, Row row, Source source, long millis) {
    * @param millis when the change was made, according to the database
    * @param schemaDigest that of the snapshot that read the row; empty for a change from the log
    * @param reread see {@link RowChange#isReread}
+   * @param logged see {@link RowChange#logged}
    */
   record Source(
-      TableName table, LogPosition position, long millis, String schemaDigest, boolean reread) {
+      TableName table,
+      LogPosition position,
+      long millis,
+      String schemaDigest,
+      boolean reread,
+      LoggedRow logged) {
     Source(TableName table, LogPosition position, long millis, String schemaDigest) {
-      this(table, position, millis, schemaDigest, false);
+      this(table, position, millis, schemaDigest, false, null);
     }
 
     Source(TableName table, LogPosition position, long millis) {
@@ -65,7 +72,13 @@ record Change(String op, byte[] before, Row row, Source source, long millis) {
         };
     String digest = change.op() == RowChange.Op.READ ? schemaDigest.get() : "";
     var source =
-        new Source(change.table(), change.position(), change.millis(), digest, change.isReread());
+        new Source(
+            change.table(),
+            change.position(),
+            change.millis(),
+            digest,
+            change.isReread(),
+            change.logged());
     return new Change(op, change.before(), change.row(), source, millis);
   }
 
@@ -76,7 +89,8 @@ record Change(String op, byte[] before, Row row, Source source, long millis) {
     byte[] origin = source.json();
     boolean tooLarge = after.length > Limits.MAX_VALUE_BYTES;
     var json = new ByteArrayOutputStream(old.length + after.length + origin.length + 120);
-    json.writeBytes(utf8("{\"op\":\"" + op + "\",\"before\":"));
+    String logged = source.logged == null ? "" : LoggedRow.PREFIX + source.logged.toJson();
+    json.writeBytes(utf8("{\"op\":\"" + op + "\"" + logged + ",\"before\":"));
     json.writeBytes(old);
     json.writeBytes(utf8(",\"after\":"));
     json.writeBytes(tooLarge ? NULL : after);

@@ -193,9 +193,8 @@ final class CutPlanner {
           noticed.contains(one.table)
                   || redefined.contains(one.table)
                   || stream.isSkipping(one.table)
-                  || stream.isAhead(one.table)
               ? StaleColumns.ALL
-              : earlier.then(stale.apply(one.table));
+              : earlier.then(stale.apply(one.table)).then(stream.ahead(one.table));
       Arrays.fill(one.later, 0);
     }
     for (SourceRecord record : records.subList(included, records.size())) {

@@ -1,6 +1,6 @@
 package io.byssus.changes.source;
 
-import io.byssus.changes.namespace.ClusterClients;
+import io.byssus.changes.database.ClusterClients;
 import io.byssus.clustermap.health.PartStates;
 import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.Ownership;
@@ -37,7 +37,7 @@ public final class SourceRun implements GenerationRun {
     this.connector = connector;
     this.connectionRevision = generation.connection().revision();
     this.status = context.connectorStatus();
-    this.client = ClusterClients.register(connector, context.client());
+    this.client = ClusterClients.register(connector, context.client(), context.format());
     this.slot = monitor(generation, context);
     ChangeTopics names = topics(generation, context);
     String topics = connector.get(ChangeSourceConfig.TOPICS);

@@ -184,7 +184,7 @@ final class TopicKeyIndex implements TopicKeys, AutoCloseable {
     Partition partition = partitions.get(new TopicPartition(record.topic(), record.partition()));
     TableRecord read;
     try {
-      // A tombstone follows every delete, so the value of a change need not be parsed.
+      // A tombstone follows every logged delete, so the value of a change need not be parsed.
       read =
           TableRecordReader.read(
               record.key(), ControlRecords.isKey(record.key()) ? record.value() : null);

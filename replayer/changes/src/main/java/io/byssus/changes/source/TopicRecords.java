@@ -39,7 +39,8 @@ final class TopicRecords {
   }
 
   /**
-   * Adds a row's change, and for a delete the tombstone that lets compaction end the key.
+   * Adds a row's change, and for a delete the tombstone that lets compaction end the key. A row
+   * that still exists in the log gets its tombstone with the logged deletion.
    *
    * @return how many bytes the change has
    */
@@ -57,7 +58,7 @@ final class TopicRecords {
     byte[] json = change.row().keyJson();
     byte[] value = change.json();
     records.add(record(topic, partition, json, value, position));
-    if (change.row().columns() == null) {
+    if (change.row().columns() == null && change.source().logged() == null) {
       records.add(record(topic, partition, json, null, position));
     }
     return value.length;

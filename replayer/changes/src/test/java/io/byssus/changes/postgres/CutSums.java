@@ -4,10 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.byssus.tables.ColumnUse;
 import io.byssus.tables.Cut;
-import io.byssus.tables.RowKey;
-import java.util.HashMap;
+import io.byssus.tables.LoggedRow;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /** Checks that the column n of two tables has the sum 0 at every cut that covers it. */
@@ -47,13 +45,8 @@ final class CutSums {
 
   private int sum(int table, Cut cut) {
     List<Long> ends = cut.offsets().get(topics.get(table));
-    Map<RowKey, Mirrors.Stored> rows = new HashMap<>();
-    mirrors.records.stream()
-        .filter(
-            r -> r.table().toString().equals(tables[table]) && r.offset() < ends.get(r.partition()))
-        .forEach(r -> mirrors.apply(r, rows));
-    return rows.values().stream()
-        .mapToInt(row -> Integer.parseInt(Mirrors.texts(row.json()).get("n")))
+    return mirrors.rowsBefore(tables[table], ends, value -> LoggedRow.overlay(value, USE)).stream()
+        .mapToInt(row -> Integer.parseInt(row.get("n")))
         .sum();
   }
 }

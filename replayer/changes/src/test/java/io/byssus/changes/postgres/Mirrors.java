@@ -6,11 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import io.byssus.changes.database.ClusterClients;
 import io.byssus.changes.source.Capture;
 import io.byssus.changes.source.Capture.Written;
 import io.byssus.changes.source.Servers;
 import io.byssus.changes.source.TableRows;
 import io.byssus.databases.PostgresProcess;
+import io.byssus.model.Formats;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.kafka.KafkaClients;
@@ -38,6 +40,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.kafka.connect.errors.ConnectException;
 
@@ -58,8 +61,10 @@ final class Mirrors implements AutoCloseable {
   final List<Written> records = new ArrayList<>();
   final List<String> failures = new ArrayList<>();
   BiConsumer<Written, String> onRow = (record, json) -> {};
+  volatile int format = Formats.HIGHEST;
 
   private final ChangeSourceSpec spec;
+  private final ClusterClients.Registration cluster;
   private final Map<TableName, Map<RowKey, Stored>> tables = new HashMap<>();
 
   Mirrors(PostgresProcess server, String... tables) {
@@ -70,6 +75,7 @@ final class Mirrors implements AutoCloseable {
     this.spec = spec;
     capture = Capture.of("pg-" + SOURCES.incrementAndGet(), spec);
     capture.config().put("database.password", PostgresProcess.CAPTURE_PASSWORD);
+    cluster = ClusterClients.register(capture.config(), null, () -> format);
   }
 
   static PostgresOrigin origin(int port) {
@@ -128,7 +134,7 @@ final class Mirrors implements AutoCloseable {
 
   /** Polls until a mirror has the text that the driver returns for each value; counts the rows. */
   int awaitEqual(PostgresProcess server, String table) throws Exception {
-    List<String> expected = select(server, table);
+    List<String> expected = select(server, table).stream().map(Map::toString).sorted().toList();
     until(
         () -> {
           List<String> actual =
@@ -229,16 +235,28 @@ final class Mirrors implements AutoCloseable {
 
   private void apply(Written record) {
     records.add(record);
-    apply(record, mirror(record.table()));
+    if (apply(record, value -> value, mirror(record.table())) instanceof TableRecord.Written row) {
+      onRow.accept(record, row.row().toStringUtf8());
+    }
   }
 
-  void apply(Written record, Map<RowKey, Stored> rows) {
+  /** The {@link #texts} of a table's rows at some offsets, for a reader that maps the values. */
+  List<Map<String, String>> rowsBefore(
+      String table, List<Long> ends, UnaryOperator<byte[]> values) {
+    Map<RowKey, Stored> rows = new HashMap<>();
+    records.stream()
+        .filter(r -> r.table().toString().equals(table) && r.offset() < ends.get(r.partition()))
+        .forEach(r -> apply(r, values, rows));
+    return rows.values().stream().map(row -> texts(row.json)).toList();
+  }
+
+  private static TableRecord apply(
+      Written record, UnaryOperator<byte[]> values, Map<RowKey, Stored> rows) {
     byte[] value = record.value() == null ? null : record.value().getBytes(UTF_8);
-    TableRecord read = TableRecordReader.read(record.key().getBytes(UTF_8), value);
+    TableRecord read = TableRecordReader.read(record.key().getBytes(UTF_8), values.apply(value));
     if (read instanceof TableRecord.Written row) {
       String json = row.row().toStringUtf8();
       rows.put(row.key(), new Stored(record.partition(), record.offset(), json));
-      onRow.accept(record, json);
     } else if (read instanceof TableRecord.Deleted row) {
       rows.remove(row.key());
     } else if (read instanceof TableRecord.Truncated) {
@@ -252,6 +270,7 @@ final class Mirrors implements AutoCloseable {
                       && row.getValue().offset < end.begin()
                       && (keys.isEmpty() || keys.contains(row.getKey().partitionKey())));
     }
+    return read;
   }
 
   /** The values of a JSON row by their names; numbers keep their text. */
@@ -269,8 +288,10 @@ final class Mirrors implements AutoCloseable {
     return texts;
   }
 
-  private static List<String> select(PostgresProcess server, String table) throws SQLException {
-    List<String> rows = new ArrayList<>();
+  /** The rows of a table, in the form of {@link #texts}. */
+  static List<Map<String, String>> select(PostgresProcess server, String table)
+      throws SQLException {
+    List<Map<String, String>> rows = new ArrayList<>();
     try (Connection connection = server.connect();
         Statement statement = connection.createStatement()) {
       statement.execute(
@@ -282,11 +303,11 @@ final class Mirrors implements AutoCloseable {
           for (int i = 1; i <= found.getMetaData().getColumnCount(); i++) {
             row.put(found.getMetaData().getColumnName(i), text(found, i));
           }
-          rows.add(row.toString());
+          rows.add(row);
         }
       }
     }
-    return rows.stream().sorted().toList();
+    return rows;
   }
 
   private static String text(ResultSet row, int column) throws SQLException {
@@ -315,6 +336,7 @@ final class Mirrors implements AutoCloseable {
   @Override
   public void close() {
     capture.close();
+    cluster.close();
     new PostgresDatabase(capture.config()).remove();
   }
 }

@@ -13,6 +13,7 @@ import io.byssus.tables.postgres.PostgresOrigin;
 import io.byssus.testkit.Program;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,6 +61,45 @@ class PostgresAdviceTest {
     assertEquals(
         Set.of("restored.parent", "restored.computed", "restored.root"),
         follow("restored", "cdc", "parent", "computed", "root"));
+  }
+
+  @Test
+  void aPublishedGeneratedColumnIsNotReadAgain() throws Exception {
+    server.execute(
+        """
+        CREATE SCHEMA computed; SET search_path = computed;
+        CREATE TABLE t (id int PRIMARY KEY, n int, kept int GENERATED ALWAYS AS (n * 2) STORED);
+        CREATE TABLE v (id int PRIMARY KEY, derived int GENERATED ALWAYS AS (id * 2) VIRTUAL);
+        CREATE PUBLICATION with_stored FOR TABLE t, v WITH (publish_generated_columns = stored);
+        CREATE PUBLICATION with_list FOR TABLE t (id, n, kept);
+        CREATE PUBLICATION with_none FOR TABLE t
+        """);
+    assertEquals(List.of(), rereadCauses(null, "t"));
+    assertEquals(List.of(), rereadCauses("with_stored", "t"));
+    assertEquals(List.of(), rereadCauses("with_list", "t"));
+    assertEquals(List.of("kept"), rereadCauses("with_none", "t"));
+    assertEquals(List.of("derived"), rereadCauses(null, "v"));
+    try (var mirrors = new Mirrors(server, "computed.t").awaitReady()) {
+      List<String> states = new ArrayList<>();
+      mirrors.onRow = (record, json) -> states.add(Mirrors.texts(json).get("kept"));
+      server.execute("INSERT INTO computed.t VALUES (1, 1)", "UPDATE computed.t SET n = 2");
+      mirrors.untilEquals(List.of("2", "4"), () -> states);
+    }
+  }
+
+  private static List<String> rereadCauses(String publication, String table) throws Exception {
+    PostgresOrigin own = Mirrors.origin(server.port());
+    var origin =
+        new PostgresOrigin(
+            own.address(),
+            own.database(),
+            own.user(),
+            own.passwordFile(),
+            own.tls(),
+            Optional.ofNullable(publication));
+    try (var catalog = origin.catalog(file -> PostgresProcess.CAPTURE_PASSWORD)) {
+      return PostgresRereadTest.causes(catalog.table("computed", table));
+    }
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.changes.source.Capture;
 import io.byssus.changes.source.MigrationCheck;
+import io.byssus.changes.source.SentProbe;
 import io.byssus.clustermap.Threads;
 import io.byssus.databases.PostgresProcess;
 import io.byssus.ports.FreePorts;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -182,6 +184,8 @@ class PostgresSchemaTest {
         }
         sums.await(sums.first + 1);
       }
+      replaceTable(mirrors, sums);
+      int transferred = sums.first + 3;
       String transfer =
           "BEGIN; SAVEPOINT s; UPDATE cuts.a SET n = n + 1; RELEASE s; UPDATE cuts.b SET n = n - 1;"
               + " COMMIT";
@@ -189,7 +193,7 @@ class PostgresSchemaTest {
       mirrors.until(
           () -> {
             server.execute(transfer);
-            assertTrue(sums.first > 8);
+            assertTrue(sums.first >= transferred);
           });
       var racing =
           new FutureTask<Void>(
@@ -203,6 +207,28 @@ class PostgresSchemaTest {
       Threads.start("transfers", racing);
       sums.await(last);
       racing.get();
+    }
+  }
+
+  /** Replaces the table b in one transaction, and after capture has found it to be absent. */
+  private static void replaceTable(Mirrors mirrors, CutSums sums) throws Exception {
+    String create = "CREATE TABLE %s (id int PRIMARY KEY, n int); INSERT INTO %<s VALUES (3, -%d)";
+    String rename = "ALTER TABLE new RENAME TO b";
+    List<Map.Entry<String, Integer>> steps =
+        List.of(
+            Map.entry(create.formatted("new", 7) + "; ALTER TABLE b RENAME TO old; " + rename, 7),
+            Map.entry(create.formatted("new", 8) + "; DROP TABLE b", 0),
+            Map.entry(rename, 8),
+            Map.entry("ALTER TABLE b RENAME TO older", 0),
+            Map.entry(create.formatted("b", 9), 9));
+    for (Map.Entry<String, Integer> step : steps) {
+      server.execute(
+          "SET search_path = cuts; %s; UPDATE a SET n = %d"
+              .formatted(step.getKey(), step.getValue()));
+      var probe = new SentProbe(mirrors.capture, "cuts.b", false);
+      mirrors.until(() -> assertTrue(probe.isComplete()));
+      assertEquals(Integer.signum(step.getValue()), mirrors.rows("cuts.b").size(), step.getKey());
+      sums.await(step.getValue());
     }
   }
 

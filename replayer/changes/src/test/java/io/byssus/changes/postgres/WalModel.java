@@ -14,7 +14,8 @@ import java.util.random.RandomGenerator;
  * their TOASTed value, and a slot that forgets what was confirmed. A random scheduler interleaves
  * writes, reads of the WAL, Kafka commits, copies, crashes and lost slots.
  *
- * <p>The topic must show only states that a row has had, in their order, and end with the last.
+ * <p>The topic must show only states that a row has had, in their order, and end with the last. For
+ * a reader of logged values, it must equal the table at each cut, apart from the stale columns.
  */
 final class WalModel {
   /** The rules of the source, each of which a run can leave out. */
@@ -32,7 +33,17 @@ final class WalModel {
     /** The slot is confirmed only up to the offset that Kafka has committed. */
     CONFIRM_COMMITTED,
     /** A slot that is past the offset causes a new snapshot. */
-    CHECK_SLOT
+    CHECK_SLOT,
+    /** A replaced change carries its logged values, which readers of cuts apply. */
+    LOGGED_VALUES,
+    /** A record that replaces several changes has the logged values of the last one. */
+    LOG_LAST_OF_RUN,
+    /** A cut lists a column as stale while its value may be that of a later commit. */
+    OMITTED_IS_STALE,
+    /** A row that was deleted later gets its tombstone with the logged deletion. */
+    DELAY_TOMBSTONE,
+    /** A new task omits a table from its cuts until it has passed its predecessor's reads. */
+    INHERITED_IS_STALE
   }
 
   private static final int KEYS = 2;
@@ -46,7 +57,7 @@ final class WalModel {
 
   private record Offset(int lsn, int ahead, boolean copyDue) {}
 
-  private record Output(int key, State state) {}
+  private record Output(int key, State state, State overlaid) {}
 
   private final RandomGenerator random;
   private final Set<Rule> without;
@@ -60,6 +71,7 @@ final class WalModel {
 
   // Kafka: for each key, the index in its history of the last state in the topic.
   private final int[] published = new int[KEYS];
+  private final State[] overlaid = {ABSENT, ABSENT};
   private Offset stored = new Offset(0, 0, false);
 
   // The task.
@@ -67,6 +79,8 @@ final class WalModel {
   private final Map<Integer, Integer> ahead = new HashMap<>();
   private final Set<Integer> changed = new HashSet<>();
   private int lsn;
+  private int largeStaleUntil;
+  private int allStaleUntil;
   private boolean copyDue;
   private List<State> copy;
   private int copyEnd;
@@ -138,7 +152,11 @@ final class WalModel {
   }
 
   private State select(int key) {
-    for (int i = wal.size() - 1; i >= 0; i--) {
+    return before(wal.size(), key);
+  }
+
+  private State before(int end, int key) {
+    for (int i = end - 1; i >= 0; i--) {
       if (!invisible.contains(i) && (wal.get(i).key < 0 || wal.get(i).key == key)) {
         return wal.get(i).state;
       }
@@ -157,15 +175,36 @@ final class WalModel {
     } else if (commit.complete && !isAhead) {
       emit(commit.key, commit.state);
     } else {
-      State now = select(commit.key);
-      boolean whole = keeps(Rule.WHOLE_ROW) || commit.complete;
-      emit(commit.key, whole ? now : new State(commit.state.written, now.large));
-      ahead.merge(commit.key, now.equals(commit.state) ? lsn + 1 : wal.size(), Math::max);
+      replace(commit);
     }
     lsn++;
     if (!keeps(Rule.CONFIRM_COMMITTED)) {
       confirmed = lsn;
     }
+  }
+
+  /** Replaces a change, and perhaps the next ones of its key, by the current row. */
+  private void replace(Commit first) {
+    int key = first.key;
+    while (lsn + 1 < wal.size()
+        && wal.get(lsn + 1).key == key
+        && !invisible.contains(lsn + 1)
+        && random.nextBoolean()) {
+      lsn++;
+    }
+    Commit last = wal.get(lsn);
+    State now = select(key);
+    int until = now.equals(last.state) && !now.equals(ABSENT) ? lsn + 1 : wal.size();
+    ahead.merge(key, until, Math::max);
+    Commit logged = keeps(Rule.LOG_LAST_OF_RUN) ? last : first;
+    State overlay = logged.complete ? logged.state : new State(logged.state.written, now.large);
+    if (!logged.complete && keeps(Rule.OMITTED_IS_STALE)) {
+      largeStaleUntil = Math.max(largeStaleUntil, until);
+    }
+    boolean applied =
+        keeps(Rule.LOGGED_VALUES) && (keeps(Rule.DELAY_TOMBSTONE) || !now.equals(ABSENT));
+    boolean whole = keeps(Rule.WHOLE_ROW) || first.complete;
+    emit(key, whole ? now : new State(first.state.written, now.large), applied ? overlay : now);
   }
 
   private void truncate() {
@@ -185,7 +224,11 @@ final class WalModel {
   }
 
   private void emit(int key, State state) {
-    uncommitted.add(new Output(key, state));
+    emit(key, state, state);
+  }
+
+  private void emit(int key, State state, State overlay) {
+    uncommitted.add(new Output(key, state, overlay));
     changed.add(key);
   }
 
@@ -215,11 +258,25 @@ final class WalModel {
       int later = history.subList(published[output.key], history.size()).indexOf(output.state);
       check(later >= 0, "the topic shows " + output + ", which is older or never existed");
       published[output.key] += later;
+      overlaid[output.key] = output.overlaid;
+    }
+    if (!copyDue && copy == null && lsn >= allStaleUntil) {
+      checkCut();
     }
     uncommitted.clear();
     stored = new Offset(lsn, keeps(Rule.STORE_AHEAD) ? horizon() : 0, copyDue || copy != null);
     if (random.nextBoolean()) {
       confirmed = Math.max(confirmed, lsn);
+    }
+  }
+
+  private void checkCut() {
+    for (int key = 0; key < KEYS; key++) {
+      State exact = before(lsn, key);
+      check(overlaid[key].written == exact.written, "a cut has a row of another commit");
+      check(
+          lsn < largeStaleUntil || overlaid[key].large == exact.large,
+          "a cut has a large value of another commit");
     }
   }
 
@@ -239,6 +296,8 @@ final class WalModel {
     uncommitted.clear();
     copy = null;
     copyDue = stored.copyDue;
+    largeStaleUntil = 0;
+    allStaleUntil = keeps(Rule.INHERITED_IS_STALE) ? stored.ahead : 0;
     lsn = Math.max(stored.lsn, confirmed);
     for (int key = 0; key < KEYS; key++) {
       ahead.put(key, stored.ahead);

@@ -11,6 +11,7 @@ import io.byssus.tables.TableName;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.Test;
@@ -23,7 +24,7 @@ final class CutPlannerTest {
 
   private boolean atEnd = true;
   private boolean skipping;
-  private boolean ahead;
+  private StaleColumns ahead = StaleColumns.NONE;
   private long missing;
   private long nanos;
   private final CutPlanner planner =
@@ -43,8 +44,11 @@ final class CutPlannerTest {
 
   @Test
   void aTableIsOmittedWhileItsChangesAreSkippedOrAhead() {
-    assertEquals(OMITTED, nextCut(() -> ahead = true));
-    assertEquals(USABLE, nextCut(() -> ahead = false));
+    assertEquals(OMITTED, nextCut(() -> ahead = StaleColumns.ALL));
+    var large = new StaleColumns(false, Set.of(), Set.of("large"));
+    assertEquals(
+        USABLE.map(cut -> Map.of("rows", large)), nextCut(() -> ahead = large).map(Cut::stale));
+    assertEquals(USABLE, nextCut(() -> ahead = StaleColumns.NONE));
     assertEquals(OMITTED, nextCut(() -> skipping = true));
     assertEquals(
         OMITTED,
@@ -85,7 +89,7 @@ final class CutPlannerTest {
     }
 
     @Override
-    public boolean isAhead(TableName table) {
+    public StaleColumns ahead(TableName table) {
       return ahead;
     }
 

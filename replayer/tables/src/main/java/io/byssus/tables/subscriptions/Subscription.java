@@ -9,6 +9,7 @@ import io.byssus.proto.changes.v1.SubscribeRequest;
 import io.byssus.proto.changes.v1.SubscribeResponse;
 import io.byssus.proto.changes.v1.SubscriptionStart;
 import io.byssus.proto.internal.v1.PartitionPosition;
+import io.byssus.tables.LoggedRow;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TablePatterns;
@@ -314,7 +315,10 @@ final class Subscription {
     }
     CommitPosition committed = read.committed();
     var after = before.toBuilder().setNextOffset(record.offset() + 1);
-    after.setAfterDeletion(record.value() != null && read.change().getKind() == ChangeKind.DELETED);
+    after.setAfterDeletion(
+        record.value() != null
+            && read.change().getKind() == ChangeKind.DELETED
+            && !LoggedRow.isIn(record.value()));
     // A deletion's tombstone is no news; one without its deletion is all that compaction has left.
     boolean news =
         read.change().getKind() != ChangeKind.CHANGE_KIND_UNSPECIFIED

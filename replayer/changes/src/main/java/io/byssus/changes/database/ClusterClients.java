@@ -1,18 +1,21 @@
-package io.byssus.changes.namespace;
+package io.byssus.changes.database;
 
 import io.byssus.client.ByssusClient;
+import io.byssus.model.Formats;
 import io.byssus.runtime.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.IntSupplier;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.connect.errors.ConnectException;
 
 /**
- * Passes the replayer's client to source tasks, which Kafka Connect creates from their settings
- * alone. The client has the replayer's certificate and follows its dispatchers. Thread-safe.
+ * Passes the replayer's client and the cluster's format to source tasks, which Kafka Connect
+ * creates from their settings alone. The client has the replayer's certificate and follows its
+ * dispatchers. Thread-safe.
  */
 public final class ClusterClients {
   /** Kafka Connect can assign a task to a replayer that has not loaded its definition yet. */
@@ -27,10 +30,12 @@ public final class ClusterClients {
   public static final class Registration implements AutoCloseable {
     private final String connector;
     private final ByssusClient client;
+    private final IntSupplier format;
 
-    private Registration(String connector, ByssusClient client) {
+    private Registration(String connector, ByssusClient client, IntSupplier format) {
       this.connector = connector;
       this.client = client;
+      this.format = format;
     }
 
     @Override
@@ -40,27 +45,33 @@ public final class ClusterClients {
   }
 
   /** Offers a client to the tasks of the connector with this configuration. */
-  public static Registration register(Map<String, String> config, ByssusClient client) {
-    var registration = new Registration(connector(config), client);
+  public static Registration register(
+      Map<String, String> config, ByssusClient client, IntSupplier format) {
+    var registration = new Registration(connector(config), client, format);
     CLIENTS.add(0, registration);
     return registration;
   }
 
   /** Returns the client that was registered last for a connector. */
-  static ByssusClient of(Map<String, String> config) {
+  public static ByssusClient of(Map<String, String> config) {
     try {
       return Await.present(TIMEOUT, INTERVAL, () -> find(connector(config)))
           .orElseThrow(
-              () -> new ConnectException("this replayer has not loaded the change source yet"));
+              () -> new ConnectException("this replayer has not loaded the change source yet"))
+          .client;
     } catch (InterruptedException e) {
       throw new InterruptException(e);
     }
   }
 
-  private static Optional<ByssusClient> find(String connector) {
+  /** Returns the cluster's format, or the first one if nothing is registered. Does not block. */
+  public static int format(Map<String, String> config) {
+    return find(connector(config)).map(found -> found.format.getAsInt()).orElse(Formats.FIRST);
+  }
+
+  private static Optional<Registration> find(String connector) {
     return CLIENTS.stream()
         .filter(registration -> registration.connector.equals(connector))
-        .map(registration -> registration.client)
         .findFirst();
   }
 
