@@ -46,6 +46,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class OtherClientsTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
+  private static final String RESULT_AGE = "x-byssus-result-age-ms";
   private static final String NOTES = "/v1/namespaces/notes/records";
   private static final String SESSION = "x-byssus-session";
   private static final String KEY = "idempotency-key";
@@ -283,6 +284,16 @@ final class OtherClientsTest {
         json("/v1/aggregates?names=counts&keys=a&keys=b")
             .at("/results/1/values/count_1d")
             .toString());
+    for (String path :
+        List.of(
+            "/v1/views/cards/documents/web2",
+            "/v1/views/cards/indexes/ages?by=Oslo",
+            "/v1/aggregates?names=counts&keys=a")) {
+      Awaitility.await(path)
+          .atMost(TIMEOUT)
+          .until(() -> header(send(200, "GET " + path, ""), RESULT_AGE).matches("\\d{1,4}"));
+    }
+    assertEquals("", header(send(200, "GET /v1/namespaces/people/records/web2", ""), RESULT_AGE));
     assertEquals("3.1.0", json("/v1/openapi.json").get("openapi").asText());
   }
 

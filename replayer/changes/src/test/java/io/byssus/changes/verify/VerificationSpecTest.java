@@ -61,7 +61,9 @@ final class VerificationSpecTest {
     assertTrue(
         Definitions.hasBlock(read("Sink", "spec: {from: shop}, alerts: {}").yaml(), "alerts"));
     assertFalse(Definitions.hasBlock(plain.yaml(), "alerts"));
-    assertRefused("Sink", "spec: {from: shop}, alerts: {maxStaleness: 1m}", "maxStaleness");
+    String stale = read("Sink", "spec: {from: shop}, alerts: {maxStaleness: 1m}").yaml();
+    assertEquals(Map.of("maxStaleness", 60L), AlertSettings.of(stale, SinkKind.KIND));
+    assertRefused("Sink", "spec: {from: shop}, alerts: {maxAge: 1m}", "maxAge");
     assertRefused("Sink", "spec: {from: shop}, alerts: {maxSilence: 1s}", "15s");
     assertRefused("Verification", "spec: {sink: a}, alerts: {maxLag: 1}", "alerts");
   }
