@@ -10,6 +10,7 @@ import io.byssus.client.definitions.Freshness;
 import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
+import io.byssus.systemtests.CommandResult;
 import io.byssus.systemtests.TestCluster;
 import java.time.Duration;
 import java.time.Instant;
@@ -49,6 +50,13 @@ record GraphFreshness(ByssusClient client, TestCluster cluster) {
         });
     Freshness held = of(definition).orElseThrow();
     assertTrue(held.asOf().orElseThrow().isBefore(before), definition + " " + held);
+  }
+
+  String describe(String definition) {
+    String endpoint = cluster.processes().address("dispatcher-1");
+    return CommandResult.run("describe " + definition + " --endpoint " + endpoint)
+        .expect(0)
+        .output();
   }
 
   /** Reads the key 1 of some namespaces. */

@@ -214,6 +214,11 @@ final class SleepingDefinitionsTest {
     for (String reader : SLEEPERS.subList(0, SLEEPERS.indexOf("Session visits"))) {
       freshness.awaitHeld(reader, paused, "ChangeSource shop is behind, because it is paused");
     }
+    assertTrue(
+        freshness
+            .describe("View members")
+            .matches(
+                "(?s).*freshness: up to date as of .* s ago\\)\\n  ChangeSource shop is behind.*"));
     freshness.assertReadsAreOlderThan(paused, "pages", "totals");
     client.definitions().resume("ChangeSource", "shop");
     freshness.awaitAfter(SLEEPERS, Instant.now());
