@@ -1,8 +1,10 @@
 package io.byssus.signals.epochs;
 
 import io.byssus.runtime.kafka.Topics;
+import io.byssus.signals.epochs.EpochBarrier.Drained;
 import io.byssus.tables.cuts.CutQueue;
 import io.byssus.tables.cuts.CutTarget;
+import io.byssus.tables.cuts.Mark;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -17,7 +19,7 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * Runs the epochs of a gated generation, for as long as one replayer owns it. In each epoch it
  * commits a target, which opens the gates of all replayers up to a commit; waits until the topology
- * has come to rest; copies the last draft of each key to the result topics; and writes a mark. See
+ * has drained; copies the last draft of each key to the result topics; and writes a mark. See
  * decision 0107.
  *
  * <p>It must not be used after a method has failed. Not thread-safe.
@@ -38,6 +40,9 @@ final class EpochOwner {
   /** The offsets that follow the results in the marked table; empty before the first are known. */
   private final Map<TopicPartition, Long> resultEnds = new HashMap<>();
 
+  /** The target of the last mark; null unless it was needed before the queue had one. */
+  private CutTarget recovered;
+
   private boolean unmarked;
   private boolean open;
 
@@ -45,6 +50,7 @@ final class EpochOwner {
   enum Rule {
     STAGE_ORDER,
     AWAIT_DEFERRED,
+    RECHECK_SCANS,
     LAST_ONLY,
     QUIET_EPOCHS
   }
@@ -56,7 +62,9 @@ final class EpochOwner {
    * @param chunkBytes for the results of one Kafka transaction
    */
   record Settings(int draftBytes, int chunkBytes, Set<Rule> off) {
-    static final Settings DEFAULT = new Settings(8 << 20, 4 << 20, Set.of());
+    private static final int BYTES =
+        (int) Math.min(8 << 20, Runtime.getRuntime().maxMemory() / 128);
+    static final Settings DEFAULT = new Settings(BYTES, BYTES / 2, Set.of());
   }
 
   /**
@@ -93,7 +101,27 @@ final class EpochOwner {
 
   /** Whether an epoch has begun, and {@link #step} must be called again soon. */
   boolean isInEpoch() {
-    return open && queue.hasTarget();
+    return open && (queue.hasTarget() || isMarked());
+  }
+
+  /** Whether the last mark covers all input that the gates have admitted. */
+  boolean isMarked() {
+    return !unmarked;
+  }
+
+  /** A source that is down sends no cut, but an erasure must still be published. */
+  private void recoverTarget() {
+    var marks = new TopicPartition(plan.topics().cuts(), 0);
+    log.read(
+        Map.of(),
+        log.ends(List.of(marks)),
+        record ->
+            Mark.of(record)
+                .ifPresent(
+                    last ->
+                        recovered =
+                            new CutTarget(Map.of(), Map.of(), last.roots(), last.number())));
+    unmarked = recovered == null;
   }
 
   /** The offsets before which the draft is published. */
@@ -119,10 +147,13 @@ final class EpochOwner {
 
   /** Ends the epoch if its work is done, and begins the next one if there is a target. */
   void step() {
+    if (isInEpoch() && !queue.hasTarget() && recovered == null) {
+      recoverTarget();
+    }
     if (isInEpoch()) {
       barrier.check(queue.current().limits()).ifPresent(this::publish);
     }
-    if (!isInEpoch()) {
+    if (!isInEpoch() || !queue.hasTarget()) {
       queue.next(true).ifPresent(this::begin);
     }
   }
@@ -152,7 +183,8 @@ final class EpochOwner {
     return offsets;
   }
 
-  private void publish(Map<TopicPartition, Long> draftEnds) {
+  private void publish(Drained drained) {
+    Map<TopicPartition, Long> draftEnds = drained.draftEnds();
     if (resultEnds.isEmpty()) {
       resultEnds.putAll(log.ends(Topics.partitions(plan.marked(), plan.partitions())));
     }
@@ -163,7 +195,7 @@ final class EpochOwner {
       } else {
         last.forEach(chunk::add);
       }
-      chunk.finish(draftEnds);
+      chunk.finish(drained);
     }
     unmarked = false;
     open = false;
@@ -171,6 +203,7 @@ final class EpochOwner {
 
   /** The results of one Kafka transaction. The last one of an epoch has its mark. */
   private final class Chunk {
+    private final CutTarget target = queue.hasTarget() ? queue.current() : recovered;
     private final long timeMs;
     private final List<ProducerRecord<byte[], byte[]>> records = new ArrayList<>();
     private final Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
@@ -198,11 +231,20 @@ final class EpochOwner {
       bytes += LastDrafts.bytes(draft);
     }
 
-    void finish(Map<TopicPartition, Long> draftEnds) {
-      CutTarget target = queue.current();
+    void finish(Drained drained) {
       offsets.putAll(resume(target, ""));
-      target.limits().forEach((at, limit) -> offsets.put(at, EpochGate.offset(limit, limit)));
-      draftEnds.forEach((partition, end) -> offsets.put(partition, new OffsetAndMetadata(end)));
+      // The topology's offset also passes the transaction marker, for which a wait would scan.
+      target
+          .limits()
+          .forEach(
+              (at, limit) ->
+                  offsets.put(
+                      at,
+                      EpochGate.offset(
+                          Math.max(limit, drained.processed().getOrDefault(at, 0L)), limit)));
+      drained
+          .draftEnds()
+          .forEach((partition, end) -> offsets.put(partition, new OffsetAndMetadata(end)));
       if (unmarked || !records.isEmpty()) {
         write(true);
       } else {
@@ -217,9 +259,9 @@ final class EpochOwner {
           offsets,
           ends -> {
             resultEnds.replaceAll(ends::getOrDefault);
-            // The first mark follows the end of the first load, which is in every partition.
+            // Readers need a record in each partition; the end of the first load adds one.
             return last && !resultEnds.containsValue(0L)
-                ? Optional.of(queue.current().mark(resultEnds).toRecord(plan.topics()))
+                ? Optional.of(target.mark(resultEnds).toRecord(plan.topics()))
                 : Optional.empty();
           });
       committed.putAll(offsets);

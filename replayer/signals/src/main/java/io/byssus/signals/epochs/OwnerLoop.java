@@ -167,6 +167,7 @@ public final class OwnerLoop implements AutoCloseable {
     private KafkaEpochLog clients;
     private EpochOwner owner;
 
+    private boolean marksRead;
     private Map<TopicPartition, Long> trimmed = Map.of();
     private long progressedAt = System.nanoTime();
     private long observeAt = System.nanoTime();
@@ -253,10 +254,18 @@ public final class OwnerLoop implements AutoCloseable {
         gate.takeHeld();
       }
       unread.addAll(gate.takeHeld());
-      request();
+      // Without new input, the last mark of a captured table needs no cut to remain valid.
+      boolean current =
+          inputMarks.isEmpty() && owner.isMarked() && unread.isEmpty() && !queue.hasTarget();
+      // A request before the marks are read would needlessly wake the other readers of an input.
+      marksRead =
+          marksRead || inputMarks.stream().allMatch(one -> consumer.currentLag(one).orElse(1) == 0);
+      if (marksRead && !current) {
+        request();
+      }
       maintain(now);
       idleAt =
-          !owner.isInEpoch() && queue.isIdle()
+          !owner.isInEpoch() && (current || queue.isIdle())
               ? Optional.of(Maps.toMap(inputMarks, consumer::position))
               : Optional.empty();
     }
@@ -303,6 +312,7 @@ public final class OwnerLoop implements AutoCloseable {
       if (added.size() == queue.topics().size()) {
         queue = newQueue();
         CutPositions.seek(consumer, queue);
+        marksRead = false;
         owns = true;
       }
     }

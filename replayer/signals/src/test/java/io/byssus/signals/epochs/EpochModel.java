@@ -76,6 +76,7 @@ final class EpochModel {
   private final Long[] captured = {0L, 0L};
 
   private int generation;
+  private boolean cutsExpired;
   private long markedCut;
   private Mark lastMark;
 
@@ -130,6 +131,14 @@ final class EpochModel {
     takeOver();
     settle();
     assertEquals(writes, log.writes(), "an idle generation writes");
+
+    cutsExpired = true;
+    takeOver();
+    append(plan.toDraft(new ProducerRecord<>(RESULTS, 0, bytes("erased"), null)));
+    lastMark = null;
+    settle();
+    assertTrue(lastMark != null, "an erasure waits for a cut");
+    assertEquals(sums.size() - 1, commitOf(lastMark), "the mark after an erasure");
   }
 
   private void settle() {
@@ -236,6 +245,7 @@ final class EpochModel {
         if (owner == null) {
           position = group.containsKey(CUTS) ? group.get(CUTS).offset() : 0;
           position = off.contains(Outer.RESUME_TARGET) ? markedCut : position;
+          position = cutsExpired ? log.end(CUTS) : position;
           Set<Rule> rules =
               Stream.of(Rule.values()).filter(off::contains).collect(Collectors.toSet());
           var settings =
@@ -287,7 +297,16 @@ final class EpochModel {
     @Override
     public boolean isEmpty(TopicPartition partition, long from, long end) {
       return call(
-          () -> log.stableEnd(partition) >= end && log.records(partition, from, end).count() == 0);
+          () ->
+              log.stableEnd(partition) >= end
+                  && log.records(partition, Math.max(from, start(partition)), end).count() == 0);
+    }
+
+    /** Kafka Streams deletes the records of a repartition topic that it has processed. */
+    private long start(TopicPartition partition) {
+      return partition.topic().equals(plan.repartition())
+          ? tasks.processed.getOrDefault(partition, 0L)
+          : 0;
     }
 
     @Override
@@ -299,12 +318,23 @@ final class EpochModel {
           .values()
           .forEach(
               partition -> {
-                while (log.stableEnd(partition) < ends.get(partition)) {
+                for (int waited = 0; log.stableEnd(partition) < ends.get(partition); waited++) {
+                  if (waited == 1_000) {
+                    // Another owner is suspended in a transaction, further up this stack.
+                    timeOut();
+                  }
                   EpochModel.this.run(1);
                 }
                 log.records(partition, from.getOrDefault(partition, 0L), ends.get(partition))
                     .forEach(visitor);
               });
+    }
+
+    private void timeOut() {
+      if (own == generation) {
+        takeOver();
+      }
+      throw new CommitFailedException();
     }
 
     @Override

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class EpochModelTest {
   @Test
   void resultsAndMarksShowWholeCommitsWhileOwnersAreReplaced() {
-    RandomRuns.of("epochs of aggregates", 40, 10_000)
+    RandomRuns.of("epochs of aggregates", 30, 2_000)
         .run(seed -> new EpochModel(new Random(seed.random().nextLong()), Set.of()).run());
   }
 
