@@ -73,7 +73,7 @@ public final class TopicClock {
     NONE,
     /** It publishes when the work is due. */
     PUBLISHED,
-    /** It responds to a probe in its topic once the work is done. */
+    /** It publishes that too, and responds to a probe in its topic once the work is done. */
     PROBED
   }
 
@@ -182,6 +182,15 @@ public final class TopicClock {
       }
     } while (left.isEmpty() && stage != 0);
     return begun();
+  }
+
+  /**
+   * Like {@link #step}, but returns whether this step has ended a round through all stages. The
+   * next step then begins another round, with new end offsets.
+   */
+  public boolean stepRound() {
+    step();
+    return stage == 0 && left.isEmpty();
   }
 
   /** The ends of this stage and of the next ones that may be idle, open transactions included. */

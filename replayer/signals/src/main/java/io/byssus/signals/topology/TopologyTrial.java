@@ -177,6 +177,11 @@ public final class TopologyTrial implements AutoCloseable {
     return dueTimes().responded(new TopicPartition(APPLICATION + "-" + topic, 0), timeMs);
   }
 
+  /** The due time that this reader has published. */
+  long dueMs(String topic) {
+    return dueTimes().dueMs(new TopicPartition(APPLICATION + "-" + topic, 0));
+  }
+
   /** The due times that the topology has published. */
   DueTimes dueTimes() {
     var bytes = new ByteArrayDeserializer();

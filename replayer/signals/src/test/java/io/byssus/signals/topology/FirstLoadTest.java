@@ -71,6 +71,23 @@ final class FirstLoadTest {
   }
 
   @Test
+  void aSegmentPublishesItsNextExitWithTheEventThatCausesIt() {
+    try (var run = new TopologyRun("Segment", SEGMENT, state)) {
+      long hourMs = Duration.ofHours(1).toMillis();
+      run.reach(BEGIN);
+      assertEquals(Long.MAX_VALUE, run.trial().dueMs(BY_USER));
+      enter(run, "ada", BEGIN);
+      assertEquals(BEGIN + hourMs, run.trial().dueMs(BY_USER));
+      enter(run, "bob", BEGIN - 1);
+      assertEquals(BEGIN + hourMs - 1, run.trial().dueMs(BY_USER));
+
+      run.reach(BEGIN + hourMs - 1);
+      assertEquals(BEGIN + hourMs, run.trial().dueMs(BY_USER));
+      assertEquals(1, run.rows(1).size());
+    }
+  }
+
+  @Test
   void aJoinRespondsAfterItsCorrectionsAlthoughItsKeyIsNeverIdle() {
     String yaml =
         """
@@ -94,6 +111,7 @@ final class FirstLoadTest {
                   "prices",
                   "{\"item\":7,\"price\":%d,\"time\":%d}".formatted(price, BEGIN - 10_000 + price));
       correct.accept(0);
+      assertEquals(0, trial.dueMs(BY_USER));
       trial.probe(BY_USER, BEGIN);
       assertFalse(trial.responded(BY_USER, BEGIN));
 

@@ -9,6 +9,7 @@ import io.byssus.runtime.kafka.TopicSpec;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ControlRecords;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -19,8 +20,8 @@ import org.apache.kafka.common.header.Headers;
 /**
  * For each task of an application, the time before which no deferred work is left. A task commits
  * its input's offsets before it sweeps rows or fires timers, so a {@code TopicClock} alone does not
- * cover that work. The times are written in the tasks' transactions: by a tracker if its time
- * changes, and by the reader of a repartition topic only in response to a probe.
+ * cover that work. A task writes its time whenever it changes, in the transaction that changes it.
+ * The reader of a repartition topic also writes its responses to probes.
  */
 public final class DueTimes {
   private static final Map<String, String> SETTINGS =
@@ -29,6 +30,9 @@ public final class DueTimes {
   private static final String PROBE = "probe";
 
   private final Map<String, Long> times = new HashMap<>();
+
+  /** The next offset that {@link #update} reads. */
+  private long offset;
 
   /** The topic of an application's times. */
   public static String topic(String application) {
@@ -75,18 +79,17 @@ public final class DueTimes {
     return PROBE + " due " + read;
   }
 
-  /** Reads the committed times; there are none if the topic does not exist. */
-  static DueTimes read(String application, Topics topics, KafkaClients kafka) {
-    var due = new DueTimes();
-    try (var reader = new TopicReader(kafka, "byssus-due-times")) {
-      reader.scanAll(
-          topics.partitions(topic(application)),
-          record -> {
-            due.add(record.key(), record.value());
-            return true;
-          });
+  /** Reads the times that were written since the last call, and waits for open transactions. */
+  void update(String application, Topics topics, KafkaClients kafka) {
+    if (offset == 0 && !exist(application, topics)) {
+      return;
     }
-    return due;
+    var partition = new TopicPartition(topic(application), 0);
+    long end = topics.ends(List.of(partition)).get(partition);
+    try (var reader = new TopicReader(kafka, "byssus-due-times")) {
+      reader.read(partition, offset, end, record -> add(record.key(), record.value()));
+    }
+    offset = end;
   }
 
   /** Applies the next record of the topic. */

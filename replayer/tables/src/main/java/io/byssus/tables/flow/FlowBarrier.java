@@ -1,75 +1,115 @@
 package io.byssus.tables.flow;
 
+import io.byssus.definitions.DefinitionName;
+import io.byssus.model.Formats;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.TopicClock;
 import io.byssus.tables.TopicClock.Deferred;
 import io.byssus.tables.TopicClock.Stage;
 import java.time.Clock;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Passes once the output of some stages reflects the input that existed at its start, and the
- * sweeps, timers and corrections that were due then. It awaits each stage's {@link DueTimes} before
- * it takes the end offsets of the next stage. For one thread; decision 0070 has the reasons.
+ * Passes once the output of some stages reflects the input that existed at its start, with the
+ * sweeps, timers and corrections that this input has caused. It awaits each stage's {@link
+ * DueTimes} before it takes the end offsets of the next stage. It writes nothing unless a stage has
+ * work that is due. For one thread; decisions 0070 and 0077 have the reasons.
  */
 public final class FlowBarrier {
   /** A replayer of an earlier format would read a probe as an event. */
   private static final int PROBE_FORMAT = 4;
 
-  /** A task keeps a probe only in memory, so its next owner needs another. */
+  /** Below this format, a replayer that publishes no due times may have taken over a task. */
+  private static final int DUE_TIMES_FORMAT = Formats.TYPES;
+
+  /**
+   * A task keeps a probe only in memory, so its next owner needs another. Due timers usually fire
+   * within this time too, and then need no probe.
+   */
   private static final long PROBE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-  private final Topics topics;
   private final FlowContext context;
   private final Clock time;
   private final List<Stage> stages;
-  private final long startMs;
+  private final List<Section> sections = new ArrayList<>();
 
-  /** The index of the first stage that has not passed. */
+  /** By consumer group. */
+  private final Map<String, DueTimes> dueTimes = new HashMap<>();
+
+  /** The index of the first section that has not passed. */
   private int next;
 
-  /** Awaits the offsets from stage {@link #next} to stage {@link #last}; null between two such. */
-  private TopicClock offsets;
+  /** When that section's offsets passed; empty before that. */
+  private OptionalLong reachedMs = OptionalLong.empty();
 
-  private int last;
+  private boolean probed;
   private long probeAt;
+  private int knownFormat;
+
+  /** Consecutive stages, of which only the last can have deferred work. */
+  private record Section(TopicClock offsets, Stage last) {}
 
   /**
-   * Starts the barrier.
+   * Creates a barrier, which starts with the first {@link #step}.
    *
    * @param stages in the order of the flow
    */
   public FlowBarrier(FlowContext context, Clock time, List<Stage> stages) {
-    this.topics = context.topics();
     this.context = context;
     this.time = time;
     this.stages = List.copyOf(stages);
-    this.startMs = time.millis();
+    int first = 0;
+    for (int end = 1; end <= stages.size(); end++) {
+      Stage last = stages.get(end - 1);
+      if (end == stages.size() || last.deferred() != Deferred.NONE) {
+        var clock =
+            new TopicClock(context.topics(), context.kafka(), time, stages.subList(first, end));
+        sections.add(new Section(clock, last));
+        first = end;
+      }
+    }
   }
 
   /**
    * Reads the stages' progress, and returns whether all have passed. May be retried if it throws.
    */
   public boolean step() {
-    while (next < stages.size()) {
-      if (offsets == null) {
-        last = next;
-        while (last < stages.size() - 1 && stages.get(last).deferred() == Deferred.NONE) {
-          last++;
+    for (; next < sections.size(); next++) {
+      Section section = sections.get(next);
+      if (reachedMs.isEmpty()) {
+        if (!section.offsets.stepRound()) {
+          return false;
         }
-        offsets = new TopicClock(topics, context.kafka(), time, stages.subList(next, last + 1));
-        probeAt = System.nanoTime();
+        // Not the barrier's start: an earlier stage's results can have a later time than that.
+        reachedMs = OptionalLong.of(time.millis());
+        probed = false;
+        probeAt = System.nanoTime() + PROBE_INTERVAL_NANOS;
       }
-      if (!(offsets.begun() || offsets.step()) || !isSettled(stages.get(last))) {
+      if (!isSettled(section.last, reachedMs.getAsLong())) {
         return false;
       }
-      next = last + 1;
-      offsets = null;
+      reachedMs = OptionalLong.empty();
     }
     return true;
+  }
+
+  /**
+   * Starts a barrier that has passed again. It keeps the progress that it has seen, so idle stages
+   * cost few requests.
+   *
+   * @throws IllegalStateException if it has not passed
+   */
+  public void restart() {
+    if (next < sections.size()) {
+      throw new IllegalStateException("the barrier has not passed");
+    }
+    next = 0;
   }
 
   /** The stages, in the order of the flow. */
@@ -79,34 +119,63 @@ public final class FlowBarrier {
 
   /** The number of records before the awaited stage. */
   public long lag() {
-    return offsets == null ? 0 : offsets.lag();
+    return next < sections.size() ? sections.get(next).offsets.lag() : 0;
   }
 
-  private boolean isSettled(Stage stage) {
-    return switch (stage.deferred()) {
-      case NONE -> true;
-      case PUBLISHED -> DueTimes.read(stage.group(), topics, context.kafka()).passed(startMs);
-      case PROBED -> probe(stage);
-    };
+  /** The consumer group of the awaited stage, in a barrier that has not passed. */
+  public String group() {
+    Section section = sections.get(next);
+    return reachedMs.isPresent() ? section.last.group() : section.offsets.group();
   }
 
-  private boolean probe(Stage stage) {
-    DueTimes due = DueTimes.read(stage.group(), topics, context.kafka());
-    List<TopicPartition> waiting =
-        stage.partitions().stream().filter(one -> !due.responded(one, startMs)).toList();
-    if (waiting.isEmpty() || System.nanoTime() - probeAt < 0) {
-      return waiting.isEmpty();
-    }
-    if (context.format() < PROBE_FORMAT) {
+  /** Describes that stage for the users of its definition. */
+  public String obstacle(DefinitionName definition) {
+    return reachedMs.isEmpty()
+        ? sections.get(next).offsets.obstacle(definition)
+        : "%s has timers, deletions or corrections left to process; see 'byssus describe %1$s'"
+            .formatted(definition);
+  }
+
+  private boolean isSettled(Stage stage, long timeMs) {
+    if (stage.deferred() == Deferred.NONE) {
       return true;
     }
+    DueTimes due = dueTimes.computeIfAbsent(stage.group(), first -> new DueTimes());
+    due.update(stage.group(), context.topics(), context.kafka());
+    if (stage.deferred() == Deferred.PUBLISHED) {
+      return due.passed(timeMs);
+    }
+    List<TopicPartition> waiting =
+        stage.partitions().stream().filter(one -> !due.responded(one, timeMs)).toList();
+    if (waiting.isEmpty()) {
+      return true;
+    }
+    if (knownFormat < DUE_TIMES_FORMAT) {
+      knownFormat = context.format();
+    }
+    if (knownFormat >= DUE_TIMES_FORMAT) {
+      waiting = waiting.stream().filter(one -> due.dueMs(one) <= timeMs).toList();
+    }
+    if (waiting.isEmpty() || knownFormat < PROBE_FORMAT) {
+      return true;
+    }
+    // A steady flow can keep a backlog forever, so only a probe shows when its old part is done.
+    boolean urgent =
+        knownFormat < DUE_TIMES_FORMAT || waiting.stream().anyMatch(one -> due.dueMs(one) <= 0);
+    if ((urgent && !probed) || System.nanoTime() - probeAt >= 0) {
+      probe(stage, waiting, timeMs);
+    }
+    return false;
+  }
+
+  private void probe(Stage stage, List<TopicPartition> partitions, long timeMs) {
     try (var producer = context.kafka().producer("byssus-probes", Map.of())) {
-      waiting.stream()
-          .map(to -> producer.send(DueTimes.probe(to, startMs)))
+      partitions.stream()
+          .map(to -> producer.send(DueTimes.probe(to, timeMs)))
           .toList()
           .forEach(sent -> Topics.get(sent, "probe the timers of " + stage.group()));
     }
+    probed = true;
     probeAt = System.nanoTime() + PROBE_INTERVAL_NANOS;
-    return false;
   }
 }
