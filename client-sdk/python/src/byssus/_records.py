@@ -5,6 +5,7 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import Any, Literal, get_args
 
+from ._commits import After, read_after
 from ._connection import Connection
 from ._errors import ByssusError, InvalidRequestError, SessionLostError, UnavailableError
 from ._json import loads
@@ -57,11 +58,17 @@ class Namespace:
         self._exact_numbers = exact_numbers
         self._options = kv.ReadOptions(consistency=consistency.upper() if consistency else None)
 
-    def get(self, key: Key) -> Record | None:
+    def get(self, key: Key, *, after: After | None = None) -> Record | None:
+        """With `after`, the read of a mirror or of stored responses first waits for database commits."""
         request = kv.GetRequest(namespace=self.name, key=to_key(key), options=self._options)
-        found = self._connection.retry(
-            lambda timeout: self._session.read("Get", request, kv.GetResponse, timeout)
-        )
+        if after is None:
+            found = self._connection.retry(
+                lambda timeout: self._session.read("Get", request, kv.GetResponse, timeout)
+            )
+        else:
+            found = read_after(
+                self._connection, self.name, after, "kv.v1.KvService/Get", request, kv.GetResponse
+            )
         return self._record(request.key.sort_key, found.record) if found.HasField("record") else None
 
     def get_many(self, keys: Iterable[Key]) -> dict[Key, Record]:

@@ -7,6 +7,7 @@ from datetime import datetime
 from decimal import Decimal
 from typing import Any
 
+from ._commits import After, read_after
 from ._connection import Connection
 from ._errors import IndeterminateError, UnavailableError
 from ._json import dumps, loads
@@ -36,7 +37,10 @@ class UserSignals:
 
 
 class Signals:
-    """Signals, sessions, segments and aggregates."""
+    """Signals, sessions, segments and aggregates.
+
+    With `after`, a read first waits for database commits: "now", or a position for each change source.
+    """
 
     def __init__(self, connection: Connection, exact_numbers: bool = False) -> None:
         self._connection = connection
@@ -68,6 +72,7 @@ class Signals:
         stop: datetime | None = None,
         latest: int = 0,
         where: str = "",
+        after: After | None = None,
     ) -> UserSignals:
         """Reads up to 1,000 results, oldest first, or the `latest` ones, newest first. `where` is CEL."""
         request = signals.QueryRequest(
@@ -78,7 +83,9 @@ class Signals:
             latest=latest,
             filter=where,
         )
-        response = self._connection.read(_SERVICE + "Query", request, signals.QueryResponse)
+        response = read_after(
+            self._connection, name, after, _SERVICE + "Query", request, signals.QueryResponse
+        )
         for warning in response.warnings:
             _log.warning("%s", warning)
         found = response.results[0]
@@ -90,14 +97,17 @@ class Signals:
             found.more,
         )
 
-    def values(self, aggregate: str, keys: Iterable[str | int | Decimal]) -> list[dict[str, Any]]:
+    def values(
+        self, aggregate: str, keys: Iterable[str | int | Decimal], *, after: After | None = None
+    ) -> list[dict[str, Any]]:
         """Reads an aggregate's current values for any number of keys, in their order."""
         rows = []
         for chunk in _chunks(to_bytes(key).decode() for key in many("keys", keys)):
             request = signals.GetValuesRequest(names=[aggregate], keys=chunk)
-            for each in self._connection.read(
-                _SERVICE + "GetValues", request, signals.GetValuesResponse
-            ).results:
+            response = read_after(
+                self._connection, aggregate, after, _SERVICE + "GetValues", request, signals.GetValuesResponse
+            )
+            for each in response.results:
                 if each.stale:
                     _log.warning("The windows of %s for %r end before this call", aggregate, each.key)
                 rows.append(loads(each.values, self._exact_numbers))

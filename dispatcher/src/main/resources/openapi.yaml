@@ -218,6 +218,7 @@ paths:
         - {name: toMs, in: query, schema: *number}
         - {name: latest, in: query, schema: *number}
         - {name: filter, in: query, schema: *text, description: A CEL expression}
+        - *after
       responses:
         '200':
           description: One entry for each name and user
@@ -244,7 +245,7 @@ paths:
       summary: Read the values of aggregates
       x-rpc: byssus.signals.v1.SignalService/GetValues
       x-json: [values]
-      parameters: [*names, {name: keys, in: query, required: true, schema: *texts}]
+      parameters: [*names, {name: keys, in: query, required: true, schema: *texts}, *after]
       responses:
         '200':
           description: One entry for each name and key

@@ -7,6 +7,8 @@ import io.byssus.client.signals.MemberPage;
 import io.byssus.client.signals.Signal;
 import io.byssus.client.signals.SignalQuery;
 import io.byssus.client.signals.UserSignals;
+import io.byssus.proto.kv.v1.Consistency;
+import io.byssus.proto.kv.v1.ReadOptions;
 import io.byssus.proto.signals.v1.ForgetUsersRequest;
 import io.byssus.proto.signals.v1.GetCurrentRequest;
 import io.byssus.proto.signals.v1.GetValuesRequest;
@@ -18,11 +20,17 @@ import io.byssus.proto.signals.v1.Result;
 import io.byssus.proto.signals.v1.SendEventsRequest;
 import io.byssus.proto.signals.v1.SignalServiceGrpc;
 import io.byssus.proto.signals.v1.UserResults;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
@@ -36,9 +44,61 @@ public final class SignalsClient {
   private static final Pattern END = Pattern.compile("\"end\":\"([^\"]+)\"");
 
   private final ByssusClient client;
+  private final Optional<After> commits;
 
   SignalsClient(ByssusClient client) {
+    this(client, Optional.empty());
+  }
+
+  private SignalsClient(ByssusClient client, Optional<After> commits) {
     this.client = client;
+    this.commits = commits;
+  }
+
+  /**
+   * Returns a client whose reads first wait until the results include some commits, as {@link
+   * ByssusClient#readAfter} does. Each read waits again, and {@link After#now} refers to its start.
+   * Several definitions are awaited and read in turn, within one timeout.
+   */
+  public SignalsClient after(After awaited) {
+    return new SignalsClient(client, Optional.of(awaited));
+  }
+
+  /**
+   * Makes one call, or one for each name if commits are awaited.
+   *
+   * @param request returns the request for some of the names
+   */
+  private <Q, R> List<R> read(
+      MethodDescriptor<Q, R> method,
+      List<String> names,
+      BiFunction<List<String>, ReadOptions, Q> request) {
+    if (commits.isEmpty() || names.isEmpty()) {
+      Q plain = request.apply(names, ReadOptions.getDefaultInstance());
+      return List.of(client.call(client.defaults().readDeadline(), method, plain));
+    }
+    Supplier<Duration> left = commits.get().startTimeout(client);
+    List<R> responses = new ArrayList<>();
+    for (String name : names) {
+      IntFunction<Q> awaited =
+          id ->
+              request.apply(
+                  List.of(name),
+                  ReadOptions.newBuilder()
+                      .setConsistency(Consistency.LINEARIZABLE)
+                      .setNamespaceId(id)
+                      .build());
+      responses.add(
+          commits
+              .get()
+              .read(
+                  client,
+                  name,
+                  left,
+                  options ->
+                      client.call(left.get(), method, awaited.apply(options.namespaceId()))));
+    }
+    return responses;
   }
 
   /**
@@ -49,17 +109,22 @@ public final class SignalsClient {
   public List<UserSignals> query(SignalQuery query) {
     QueryRequest.Builder request =
         QueryRequest.newBuilder()
-            .addAllNames(query.names())
             .addAllUsers(query.users())
             .setLatest(query.latest())
             .setFilter(query.filter());
     query.from().map(Instant::toEpochMilli).ifPresent(request::setFromMs);
     query.to().map(Instant::toEpochMilli).ifPresent(request::setToMs);
-    QueryResponse response =
-        client.call(
-            client.defaults().readDeadline(), SignalServiceGrpc.getQueryMethod(), request.build());
-    client.warn(response.getWarningsList());
-    return response.getResultsList().stream().map(SignalsClient::results).toList();
+    List<QueryResponse> responses =
+        read(
+            SignalServiceGrpc.getQueryMethod(),
+            query.names(),
+            (names, options) ->
+                request.clearNames().addAllNames(names).setOptions(options).build());
+    responses.forEach(response -> client.warn(response.getWarningsList()));
+    return responses.stream()
+        .flatMap(response -> response.getResultsList().stream())
+        .map(SignalsClient::results)
+        .toList();
   }
 
   /** The latest results of a user, the newest first. */
@@ -73,10 +138,13 @@ public final class SignalsClient {
    * user has no event in that window.
    */
   public Optional<Signal> session(String name, String user) {
-    GetCurrentRequest request = GetCurrentRequest.newBuilder().setName(name).addUsers(user).build();
+    var request = GetCurrentRequest.newBuilder().setName(name).addUsers(user);
     try {
-      return client
-          .call(client.defaults().readDeadline(), SignalServiceGrpc.getGetCurrentMethod(), request)
+      return read(
+              SignalServiceGrpc.getGetCurrentMethod(),
+              List.of(name),
+              (same, options) -> request.setOptions(options).build())
+          .get(0)
           .getResults(0)
           .getResultsList()
           .stream()
@@ -105,11 +173,17 @@ public final class SignalsClient {
    * @return one for each name and key: all keys of the first name, then of the next
    */
   public List<KeyValues> values(List<String> names, List<String> keys) {
-    var request = GetValuesRequest.newBuilder().addAllNames(names).addAllKeys(keys).build();
-    return client
-        .call(client.defaults().readDeadline(), SignalServiceGrpc.getGetValuesMethod(), request)
-        .getResultsList()
+    return read(
+            SignalServiceGrpc.getGetValuesMethod(),
+            names,
+            (some, options) ->
+                GetValuesRequest.newBuilder()
+                    .addAllNames(some)
+                    .addAllKeys(keys)
+                    .setOptions(options)
+                    .build())
         .stream()
+        .flatMap(response -> response.getResultsList().stream())
         .map(one -> new KeyValues(one.getName(), one.getKey(), one.getValues(), one.getStale()))
         .toList();
   }
@@ -137,14 +211,16 @@ public final class SignalsClient {
    * @param next of an earlier page, to go on after it; empty: from the beginning
    */
   public MemberPage members(String segment, String next) {
-    ListMembersRequest request =
+    ListMembersRequest.Builder request =
         ListMembersRequest.newBuilder()
             .setSegment(segment)
-            .setPageToken(next.isEmpty() ? ByteString.EMPTY : PageToken.parse(next).bytes())
-            .build();
+            .setPageToken(next.isEmpty() ? ByteString.EMPTY : PageToken.parse(next).bytes());
     ListMembersResponse page =
-        client.call(
-            client.defaults().readDeadline(), SignalServiceGrpc.getListMembersMethod(), request);
+        read(
+                SignalServiceGrpc.getListMembersMethod(),
+                List.of(segment),
+                (same, options) -> request.setOptions(options).build())
+            .get(0);
     return new MemberPage(
         page.getMembersList().stream()
             .map(

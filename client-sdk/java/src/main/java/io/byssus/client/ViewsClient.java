@@ -84,7 +84,11 @@ public final class ViewsClient {
    * @throws RefusedException if the page token belongs to a generation that was removed
    */
   public IndexPage find(String view, IndexQuery query) {
-    FindResponse page = call(ViewServiceGrpc.getFindMethod(), query.toProto(view));
+    return find(view, query, client.defaults().readDeadline());
+  }
+
+  private IndexPage find(String view, IndexQuery query, Duration deadline) {
+    FindResponse page = client.call(deadline, ViewServiceGrpc.getFindMethod(), query.toProto(view));
     return new IndexPage(
         page.getDocumentsList().stream()
             .map(
@@ -101,7 +105,13 @@ public final class ViewsClient {
    */
   public IndexPage find(String view, IndexQuery query, After commits) {
     return client.readAfter(
-        view, commits, options -> find(view, query.linearizable().in(options.namespaceId())));
+        view,
+        commits,
+        options ->
+            find(
+                view,
+                query.linearizable().in(options.namespaceId()),
+                options.deadline().orElseThrow()));
   }
 
   /**

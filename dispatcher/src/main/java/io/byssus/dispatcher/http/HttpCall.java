@@ -15,6 +15,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -70,11 +71,16 @@ final class HttpCall extends ClientCall.Listener<Message> {
 
   /** Throws a {@link ByssusException} if the call cannot start. */
   void start(InProcessCalls calls) {
+    start(calls, Duration.ZERO);
+  }
+
+  /** Starts a call after an earlier one has {@code spent} a part of the request's timeout. */
+  void start(InProcessCalls calls, Duration spent) {
     if (calls.isClosing()) {
       throw new ByssusException(
           ErrorCode.SHUTTING_DOWN, "this dispatcher is stopping; retry on another one");
     }
-    CallOptions options = options();
+    CallOptions options = options(spent);
     Metadata headers = new Metadata();
     headers.put(CallHeaders.REQUEST_ID, requestId);
     FORWARDED.forEach(key -> exchange.header(key.name()).ifPresent(text -> headers.put(key, text)));
@@ -95,7 +101,7 @@ final class HttpCall extends ClientCall.Listener<Message> {
             });
   }
 
-  private CallOptions options() {
+  private CallOptions options(Duration spent) {
     Optional<String> timeout = exchange.header("connect-timeout-ms");
     if (timeout.isEmpty()) {
       return CallOptions.DEFAULT;
@@ -108,7 +114,7 @@ final class HttpCall extends ClientCall.Listener<Message> {
     if (millis == 0) {
       throw timedOut();
     }
-    return CallOptions.DEFAULT.withDeadlineAfter(millis, TimeUnit.MILLISECONDS);
+    return CallOptions.DEFAULT.withDeadlineAfter(millis - spent.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.byssus.dispatcher.http;
 
+import com.google.common.base.Stopwatch;
 import com.google.gson.JsonElement;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -12,6 +13,7 @@ import io.byssus.runtime.InProcessCalls;
 import io.grpc.StatusRuntimeException;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -37,10 +39,11 @@ record PlainCall(
 
   /** Calls the route's RPC. */
   void call(Supplier<Message> request, Consumer<Message> then) {
-    call(method(), request, then);
+    call(method(), Duration.ZERO, request, then);
   }
 
-  private void call(ConnectMethod method, Supplier<Message> request, Consumer<Message> then) {
+  private void call(
+      ConnectMethod method, Duration spent, Supplier<Message> request, Consumer<Message> then) {
     var unary =
         new HttpCall.Translation() {
           private Message result;
@@ -65,11 +68,12 @@ record PlainCall(
             ConnectErrors.respond(exchange, error);
           }
         };
-    new HttpCall(exchange, method, unary).start(calls);
+    new HttpCall(exchange, method, unary).start(calls, spent);
   }
 
   /**
-   * Waits for the commits in the parameter {@code after}, and then calls the route's RPC.
+   * Waits for the commits in the parameter {@code after}, and then calls the route's RPC. Both
+   * calls share the request's timeout.
    *
    * @param request receives the id of the namespace that includes them; 0 without that parameter
    */
@@ -79,11 +83,15 @@ record PlainCall(
       return;
     }
     ConnectMethod waiting = methods.get(AWAIT_COMMIT);
+    var waited = Stopwatch.createStarted();
     call(
         waiting,
+        Duration.ZERO,
         () -> commits(waiting.emptyRequest()),
         reached ->
             call(
+                method(),
+                waited.elapsed(),
                 () -> request.apply((Integer) reached.getField(field(reached, "namespace_id"))),
                 then));
   }

@@ -113,7 +113,14 @@ final class PlainParameters {
                         .formatted(options.toString().toLowerCase(Locale.ROOT), text(name))));
   }
 
+  /** The namespace that the request reads or writes. Several names are invalid here. */
   String namespace() {
+    if (has("names")) {
+      if (texts("names").size() > 1) {
+        throw ByssusException.invalid("names", "must be given only once if after is set");
+      }
+      return text("names");
+    }
     return text(has("view") ? "view" : "namespace");
   }
 

@@ -146,17 +146,26 @@ final class PlainReads {
   static void query(PlainCall call) {
     Message.Builder request = call.parameters().toRequest(call.method().emptyRequest());
     call.read(
-        id ->
-            id == 0
-                ? request.build()
-                : request
-                    .setField(PlainCall.field(request, "namespace_id"), id)
-                    .setField(PlainCall.field(request, "linearizable"), true)
-                    .build(),
+        id -> id == 0 ? request.build() : awaited(request, id),
         response -> {
           addResultAge(call.exchange(), response);
           respondWithoutTag(call, PlainJson.of(response, call.route().jsonFields()));
         });
+  }
+
+  /** A request that reads an awaited namespace linearizably. */
+  private static Message awaited(Message.Builder request, int id) {
+    FieldDescriptor options = PlainCall.field(request, "options");
+    if (options != null) {
+      var awaited = ReadOptions.newBuilder().setNamespaceId(id);
+      return request
+          .setField(options, awaited.setConsistency(Consistency.LINEARIZABLE).build())
+          .build();
+    }
+    return request
+        .setField(PlainCall.field(request, "namespace_id"), id)
+        .setField(PlainCall.field(request, "linearizable"), true)
+        .build();
   }
 
   private static ReadOptions options(PlainParameters given, int awaitedId) {

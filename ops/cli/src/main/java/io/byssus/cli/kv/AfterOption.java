@@ -4,6 +4,7 @@ import io.byssus.client.After;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.Consistency;
 import io.byssus.client.ReadOptions;
+import io.byssus.client.SignalsClient;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -16,7 +17,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The database commits that the read of a view or a mirror must include. */
+/** The database commits that a read must include. */
 public final class AfterOption {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec command;
@@ -25,7 +26,7 @@ public final class AfterOption {
       names = "--after",
       paramLabel = "COMMIT",
       description =
-          "Wait until the view or mirror includes the database's commits, then read linearizably:"
+          "Wait until the results include the database's commits, then read linearizably:"
               + " 'now', or SOURCE=POSITION with an LSN, a GTID set, FILE:OFFSET or 'now'. Repeat"
               + " it for several sources.")
   private List<String> commits = new ArrayList<>();
@@ -40,7 +41,11 @@ public final class AfterOption {
     return client.readAfter(
         namespace,
         parse(),
-        awaited -> read.apply(linearizable.withNamespaceId(awaited.namespaceId())));
+        awaited ->
+            read.apply(
+                linearizable
+                    .withNamespaceId(awaited.namespaceId())
+                    .withDeadline(awaited.deadline().orElseThrow())));
   }
 
   /** Opens a cursor and reads its first page, which determines the generation that it scans. */
@@ -55,6 +60,11 @@ public final class AfterOption {
           var unused = cursor.hasNext();
           return cursor;
         });
+  }
+
+  /** The client whose reads of signals wait if the option is set. */
+  public SignalsClient signals(ByssusClient client) {
+    return commits().map(client.signals()::after).orElse(client.signals());
   }
 
   /** The commits; empty if the option is not set. */

@@ -5,6 +5,7 @@ import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
 import io.byssus.cli.core.PastInstantText;
+import io.byssus.cli.kv.AfterOption;
 import io.byssus.cli.text.Table;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.signals.Member;
@@ -33,6 +34,7 @@ import picocli.CommandLine.Parameters;
     })
 final class SignalsMembersCommand extends ClientCommand {
 
+  @Mixin private AfterOption after;
   @Mixin private Output output;
 
   @Option(
@@ -75,8 +77,8 @@ final class SignalsMembersCommand extends ClientCommand {
     }
     boolean member =
         at == null
-            ? client.signals().isMember(segment, user)
-            : client.signals().isMember(segment, user, at);
+            ? after.signals(client).isMember(segment, user)
+            : after.signals(client).isMember(segment, user, at);
     streams.out().println(member ? "member" : "no member");
     return member ? ExitCodes.OK : ExitCodes.NOT_FOUND;
   }
@@ -85,7 +87,7 @@ final class SignalsMembersCommand extends ClientCommand {
     List<Member> members = new ArrayList<>();
     String next = "";
     do {
-      MemberPage page = client.signals().members(segment, next);
+      MemberPage page = after.signals(client).members(segment, next);
       members.addAll(page.members());
       next = page.next();
     } while (!next.isEmpty() && (limit == 0 || members.size() <= limit));

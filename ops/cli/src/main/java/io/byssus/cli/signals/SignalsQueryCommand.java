@@ -7,6 +7,7 @@ import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
 import io.byssus.cli.core.PastInstantText;
+import io.byssus.cli.kv.AfterOption;
 import io.byssus.cli.text.DisplayWidth;
 import io.byssus.cli.text.Table;
 import io.byssus.client.ByssusClient;
@@ -37,6 +38,7 @@ import picocli.CommandLine.Parameters;
 final class SignalsQueryCommand extends ClientCommand {
   private static final int VALUE_COLUMNS = 80;
 
+  @Mixin private AfterOption after;
   @Mixin private Output output;
 
   @Option(
@@ -93,7 +95,7 @@ final class SignalsQueryCommand extends ClientCommand {
 
   @Override
   protected int run(ByssusClient client) {
-    print(client.signals().query(query));
+    print(after.signals(client).query(query));
     return ExitCodes.OK;
   }
 

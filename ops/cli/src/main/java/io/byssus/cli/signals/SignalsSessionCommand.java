@@ -2,10 +2,12 @@ package io.byssus.cli.signals;
 
 import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
+import io.byssus.cli.kv.AfterOption;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.signals.Signal;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code byssus signals session}: the latest session or the current window of a user. */
@@ -17,6 +19,7 @@ import picocli.CommandLine.Parameters;
     },
     footer = {"", "Example:", "  byssus signals session visits visitor-7"})
 final class SignalsSessionCommand extends ClientCommand {
+  @Mixin private AfterOption after;
 
   @Parameters(index = "0", paramLabel = "NAME", description = "The name of the Session.")
   private String name;
@@ -26,7 +29,7 @@ final class SignalsSessionCommand extends ClientCommand {
 
   @Override
   protected int run(ByssusClient client) {
-    Optional<Signal> session = client.signals().session(name, user);
+    Optional<Signal> session = after.signals(client).session(name, user);
     session.ifPresentOrElse(
         found ->
             streams

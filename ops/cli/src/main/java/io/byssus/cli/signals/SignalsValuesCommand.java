@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.util.RawValue;
 import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
+import io.byssus.cli.kv.AfterOption;
 import io.byssus.cli.text.Table;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.Namespace;
@@ -43,6 +44,7 @@ import picocli.CommandLine.Parameters;
           + " training.parquet"
     })
 final class SignalsValuesCommand extends ClientCommand {
+  @Mixin private AfterOption after;
   @Mixin private Output output;
 
   @Parameters(
@@ -64,6 +66,9 @@ final class SignalsValuesCommand extends ClientCommand {
     if (keys.isEmpty() != training.hasLabels()) {
       throw usage("give either at least one KEY or --labels FILE");
     }
+    if (training.hasLabels() && after.commits().isPresent()) {
+      throw usage("--after cannot be combined with --labels, which reads past values");
+    }
     try {
       training.prepare(names);
     } catch (IllegalArgumentException e) {
@@ -77,7 +82,7 @@ final class SignalsValuesCommand extends ClientCommand {
       training.run(
           names.stream().map(name -> lookup(client, name)).toList(), Clock.systemUTC(), streams);
     } else {
-      print(client.signals().values(names, keys));
+      print(after.signals(client).values(names, keys));
     }
     return ExitCodes.OK;
   }

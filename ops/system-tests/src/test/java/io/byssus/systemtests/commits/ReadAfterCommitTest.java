@@ -66,6 +66,7 @@ final class ReadAfterCommitTest {
           assertEquals(List.of(), List.copyOf(load.stale));
           load.run(seed, 10, false, () -> true);
           assertFalse(load.stale.isEmpty(), "reads without the wait must fail the same check");
+          checkChain(cluster, client, banks.get(0), "row");
           Applications.run(banks.size(), i -> checkRowsThatAreReadAgain(client, banks.get(i)));
           checkSwitch(client, banks.get(2));
           checkDefaults(client, banks);
@@ -78,6 +79,15 @@ final class ReadAfterCommitTest {
           checkErrors(client, banks.get(0));
           checkStaleness(client, banks.get(0), banks.get(1));
         });
+  }
+
+  private void checkChain(TestCluster cluster, ByssusClient client, Bank bank, String atomicity)
+      throws Exception {
+    try (var chain = new ChainRounds(cluster, client, bank, atomicity)) {
+      chain.run(seed.random());
+      chain.checkTruncation();
+      chain.checkPause();
+    }
   }
 
   private static void checkRowsThatAreReadAgain(ByssusClient client, Bank bank)
@@ -203,7 +213,7 @@ final class ReadAfterCommitTest {
     Duration patient = Duration.ofMinutes(1);
     assertFails(
         InvalidRequestException.class,
-        "reads [ChangeSource postgresql]",
+        "or name postgresql",
         read.apply(After.position("mysql", "now").withTimeout(patient)));
     assertFails(
         InvalidRequestException.class,
@@ -343,7 +353,8 @@ final class ReadAfterCommitTest {
     TestCluster.with(
         "commits",
         2,
-        config -> config.withNodes(1, 1, 1).withEmbedded(embedded).withReplayers(replayers),
+        config ->
+            config.withNodes(1, 1, 1).withEmbedded(embedded).withReplayers(replayers).withHttp(),
         cluster -> {
           try (Bank postgresql = Bank.postgresql(cluster.directory());
               Bank mysql = Bank.mysql(cluster.directory());

@@ -127,6 +127,7 @@ final class SleepingDefinitionsTest {
       client.definitions().apply(DEFINITIONS.formatted(database.port()) + HOOK.formatted(port, 1));
       awaitSleep();
       changesWakeTheirReaders();
+      aWaitWakesNothingWithoutACommit();
       freshnessAdvancesDuringSleep();
       anIdleGraphStaysFreshWithoutRecords();
       aPausedSourceAgesItsChainAndNoEventTopic();
@@ -166,6 +167,14 @@ final class SleepingDefinitionsTest {
     long records = parts("View pages").mapToLong(PartDescription::records).sum();
     assertTrue(records >= 2, "records: " + records);
     assertFalse(client.status().health().findings().toString().contains("RISK"));
+  }
+
+  private void aWaitWakesNothingWithoutACommit() {
+    SleepingWaits.checkNothingIsWritten(cluster, client, written);
+    assertEquals(Set.of("ASLEEP"), states("Aggregate totals"));
+    database.execute("UPDATE shop.counter SET n = " + ++written);
+    SleepingWaits.checkTotal(client, written);
+    awaitSleep();
   }
 
   private void freshnessAdvancesDuringSleep() {

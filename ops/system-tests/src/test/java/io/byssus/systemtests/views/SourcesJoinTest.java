@@ -165,13 +165,17 @@ final class SourcesJoinTest {
       }
       ViewsRun.awaitNoWarnings(client, "orders");
 
-      var all = After.now().withTimeout(Duration.ofMinutes(1));
+      var other = After.position("profiles", "now").withTimeout(Duration.ofMinutes(1));
       String refusal =
           assertThrows(
                   InvalidRequestException.class,
-                  () -> client.views().get("orders", Key.of("1"), all))
+                  () -> client.views().get("orders", Key.of("1"), other))
               .getMessage();
-      assertTrue(refusal.contains("does not capture a SQL database"), refusal);
+      assertTrue(refusal.contains("is not a ChangeSource of a SQL database"), refusal);
+      writeOrder(postgres);
+      writeCustomer(mariaDb);
+      client.views().get("orders", Key.of("1"), After.now().withTimeout(Duration.ofMinutes(1)));
+      assertEquals(documents(), ViewsRun.documents(client, "orders"));
       writeOrder(postgres);
       writeCustomer(mariaDb);
       var sql =

@@ -8,8 +8,10 @@ import io.byssus.model.ErrorCode;
 import io.byssus.proto.changes.v1.AwaitCommitRequest;
 import io.byssus.proto.changes.v1.AwaitCommitResponse;
 import io.byssus.proto.internal.v1.NamespaceEntry;
+import io.byssus.runtime.access.Caller;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
+import io.byssus.tables.flow.FlowContext;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import java.time.Duration;
@@ -37,14 +39,15 @@ public final class CommitWaitHost implements AutoCloseable {
   private static final int MAX_LOOPS = 256;
   private static final long DEFAULT_TIMEOUT_MILLIS = 10_000;
 
-  /** Leaves time for the error, which names the obstacle, to reach the caller. */
-  private static final long MARGIN_MILLIS = 200;
+  /** Leaves time to look up the obstacle, and for the error to reach the caller. */
+  private static final long MARGIN_MILLIS = WaitErrors.LOOKUP_TIMEOUT_MILLIS + 200;
 
   private static final Duration KAFKA_TIMEOUT = Duration.ofSeconds(8);
 
   private final DispatcherContext context;
   private final AtomicInteger callers = new AtomicInteger();
   private final ExecutorService threads = Threads.perTask("commit-waits");
+  private final WaitErrors errors;
 
   // Guarded by this. The Kafka clients are created on first use.
   private final Map<Target, WaitLoop> loops = new HashMap<>();
@@ -56,12 +59,15 @@ public final class CommitWaitHost implements AutoCloseable {
   /** Creates the host of a dispatcher. */
   public CommitWaitHost(DispatcherContext context) {
     this.context = context;
+    this.errors = new WaitErrors(context.controlPlane(), threads);
   }
 
   /** Starts a wait, which ends with the current gRPC call. */
   public CompletableFuture<AwaitCommitResponse> await(AwaitCommitRequest request) {
-    Commits commits = Commits.of(request);
-    NamespaceEntry namespace = namespace(request.getNamespace());
+    Caller caller = Caller.current();
+    String name = request.getNamespace();
+    Commits commits = Commits.of(request, WaitErrors.visible(caller, name));
+    NamespaceEntry namespace = namespace(name);
     var response =
         AwaitCommitResponse.newBuilder()
             .setNamespaceId(namespace.getRules().getNamespaceId())
@@ -74,14 +80,11 @@ public final class CommitWaitHost implements AutoCloseable {
         .orTimeout(timeoutMillis(), TimeUnit.MILLISECONDS)
         .exceptionallyCompose(
             failure ->
-                CompletableFuture.failedFuture(
-                    failure instanceof TimeoutException || failure instanceof CancellationException
-                        ? new ByssusException(
-                            ErrorCode.DEADLINE_PASSED,
-                            request.getNamespace()
-                                + " does not include the commits yet: "
-                                + loop.obstacle(commits, start))
-                        : failure))
+                failure instanceof TimeoutException || failure instanceof CancellationException
+                    ? errors
+                        .timedOut(caller, name, loop.obstacle(commits, start))
+                        .thenCompose(CompletableFuture::failedFuture)
+                    : CompletableFuture.failedFuture(WaitErrors.failed(caller, name, failure)))
         .thenApply(done -> response);
   }
 
@@ -147,14 +150,12 @@ public final class CommitWaitHost implements AutoCloseable {
               KAFKA_TIMEOUT,
               Map.of("linger.ms", 0, "enable.idempotence", false));
     }
+    var flows = FlowContext.of(context, topics);
     var loop =
         new WaitLoop(
             () ->
                 new WaitRounds(
-                    WaitPlan.of(namespace, target.sources, topics, context),
-                    kafka,
-                    topics,
-                    producer));
+                    WaitPlan.of(namespace, target.sources, context, flows), flows, producer));
     threads.execute(
         () -> {
           do {

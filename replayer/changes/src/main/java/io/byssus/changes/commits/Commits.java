@@ -1,15 +1,18 @@
 package io.byssus.changes.commits;
 
+import io.byssus.definitions.DefinitionName;
 import io.byssus.model.ByssusException;
 import io.byssus.model.FieldChecks;
 import io.byssus.model.NamespaceNames;
 import io.byssus.proto.changes.v1.AwaitCommitRequest;
+import io.byssus.tables.ChangeTopics;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * The commits for which a caller waits.
@@ -17,9 +20,14 @@ import java.util.Set;
  * @param sources the names of their change sources; empty for all sources of the namespace
  * @param positions the positions that the caller has named, each with its source
  * @param now whether the caller also waits for the present state of a source
+ * @param visible whether the caller may describe a definition. Errors show the positions of a
+ *     source only to such callers
  */
 record Commits(
-    Set<String> sources, List<Map.Entry<String, DatabasePosition>> positions, boolean now) {
+    Set<String> sources,
+    List<Map.Entry<String, DatabasePosition>> positions,
+    boolean now,
+    Predicate<DefinitionName> visible) {
   private static final int MAX_COMMITS = 32;
 
   /**
@@ -27,7 +35,7 @@ record Commits(
    *
    * @throws ByssusException INVALID_REQUEST
    */
-  static Commits of(AwaitCommitRequest request) {
+  static Commits of(AwaitCommitRequest request, Predicate<DefinitionName> visible) {
     var fields = new FieldChecks();
     NamespaceNames.problem(request.getNamespace()).ifPresent(p -> fields.problem("namespace", p));
     fields.atMost("commits", request.getCommitsCount(), MAX_COMMITS, "entries long");
@@ -50,7 +58,7 @@ record Commits(
       }
     }
     return new Commits(
-        sources, positions, positions.size() < Math.max(1, request.getCommitsCount()));
+        sources, positions, positions.size() < Math.max(1, request.getCommitsCount()), visible);
   }
 
   private static ByssusException unreadable(String field) {
@@ -73,15 +81,31 @@ record Commits(
    * @throws ByssusException INVALID_REQUEST if a position belongs to another kind of database
    */
   Optional<String> beyond(Map<String, List<String>> ends) {
-    return positions.stream()
-        .filter(one -> !one.getValue().isIncludedIn(ends.get(one.getKey())))
-        .findFirst()
-        .map(
-            one ->
-                "the log that ChangeSource %s reads ends at %s, before %s; check that the position is from that server"
-                    .formatted(
-                        one.getKey(),
-                        String.join(" or ", ends.get(one.getKey())),
-                        one.getValue().text()));
+    for (Map.Entry<String, DatabasePosition> one : positions) {
+      List<String> end = ends.get(one.getKey());
+      DatabasePosition position = one.getValue();
+      if (!position.hasNotationOf(end)) {
+        throw ByssusException.invalid(
+            "commits",
+            "has the position %s, but the database has positions %s; use that form, or 'now'"
+                .formatted(
+                    position.text(),
+                    shown(one.getKey(), "such as ", end).orElse("of another form")));
+      }
+      if (!position.isIncludedIn(end)) {
+        return Optional.of(
+            "the log that ChangeSource %s reads ends %sbefore %s; check that the position is from that server"
+                .formatted(
+                    one.getKey(),
+                    shown(one.getKey(), "at ", end).map(text -> text + ", ").orElse(""),
+                    position.text()));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private Optional<String> shown(String source, String prefix, List<String> end) {
+    return Optional.of(prefix + String.join(" or ", end))
+        .filter(any -> visible.test(new DefinitionName(ChangeTopics.SOURCE_KIND, source)));
   }
 }

@@ -1,7 +1,6 @@
 package io.byssus.changes.commits;
 
 import io.byssus.changes.binlog.Gtids;
-import io.byssus.model.ByssusException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -38,24 +37,28 @@ record DatabasePosition(Notation notation, String text) {
         .map(notation -> new DatabasePosition(notation, plain));
   }
 
+  /** Whether one of a log's ends is written in this position's notation. */
+  boolean hasNotationOf(List<String> ends) {
+    return comparable(ends).isPresent();
+  }
+
+  private Optional<DatabasePosition> comparable(List<String> ends) {
+    return ends.stream()
+        .flatMap(one -> parse(one).stream())
+        .filter(one -> one.notation == notation && one.baseName().equals(baseName()))
+        .findFirst();
+  }
+
   /**
    * Whether a log includes this position.
    *
    * @param ends the log's end in each of its notations
-   * @throws ByssusException INVALID_REQUEST if the log does not use this notation
    */
   boolean isIncludedIn(List<String> ends) {
-    DatabasePosition end =
-        ends.stream()
-            .flatMap(one -> parse(one).stream())
-            .filter(one -> one.notation == notation && one.baseName().equals(baseName()))
-            .findFirst()
-            .orElseThrow(
-                () ->
-                    ByssusException.invalid(
-                        "commits",
-                        "has the position %s, but the database has positions such as %s; use that form, or 'now'"
-                            .formatted(text, String.join(" or ", ends))));
+    return comparable(ends).filter(this::isAtOrBefore).isPresent();
+  }
+
+  private boolean isAtOrBefore(DatabasePosition end) {
     return switch (notation) {
       case LSN, BINLOG -> Arrays.compare(numbers(), end.numbers()) <= 0;
       case MARIADB_GTIDS, MYSQL_GTIDS ->

@@ -35,7 +35,7 @@ final class WaitLoop {
   private final Backoff retries =
       Backoff.withoutJitter(Duration.ofMillis(50), Duration.ofSeconds(1));
 
-  private volatile String obstacle = "the control plane or Kafka has not responded";
+  private volatile Obstacle obstacle = Obstacle.NO_RESPONSE;
   private volatile Optional<Included> included = Optional.empty();
 
   /** The result of the latest round. */
@@ -70,10 +70,11 @@ final class WaitLoop {
   }
 
   /** Describes why a caller is still waiting. Thread-safe. */
-  String obstacle(Commits commits, long sinceNanos) {
+  Obstacle obstacle(Commits commits, long sinceNanos) {
     return included
         .filter(last -> last.nanos - sinceNanos > 0)
         .flatMap(last -> commits.beyond(last.positions))
+        .map(Obstacle::of)
         .orElse(obstacle);
   }
 
@@ -116,7 +117,7 @@ final class WaitLoop {
     return hasCallers();
   }
 
-  private boolean continues(String current) {
+  private boolean continues(Obstacle current) {
     obstacle = current;
     return hasCallers();
   }

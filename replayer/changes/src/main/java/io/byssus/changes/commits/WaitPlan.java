@@ -8,74 +8,57 @@ import io.byssus.definitions.family.StoredGenerations;
 import io.byssus.model.ByssusException;
 import io.byssus.proto.internal.v1.ListStoredDefinitionsRequest;
 import io.byssus.proto.internal.v1.NamespaceEntry;
-import io.byssus.runtime.kafka.Topics;
-import io.byssus.tables.ChangeTopics;
-import io.byssus.tables.ColumnUse;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableInput;
-import io.byssus.tables.TableName;
-import io.byssus.tables.TopicClock.Stage;
 import io.byssus.tables.flow.FlowContext;
-import io.byssus.tables.flow.GenerationFlow;
 import io.byssus.tables.flow.TableFlow;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * What a wait for commits in a namespace must observe.
- *
- * @param definition the view or the sink that writes the namespace
- * @param probed the tables that it reads from each awaited source
- */
-record WaitPlan(
-    DefinitionName definition,
-    Map<ChangeTopics, Map<TableName, ColumnUse>> probed,
-    List<Stage> stages) {
+/** Determines what a wait for commits in a namespace must observe. */
+final class WaitPlan {
+  private WaitPlan() {}
+
   /**
-   * Looks up a namespace's generation. Blocks.
+   * The flow from the awaited SQL sources into a namespace. Blocks.
    *
    * @param sources the awaited sources; empty for all
    * @throws ByssusException INVALID_REQUEST, DEFINITION_FROZEN or CONTROL_PLANE_UNAVAILABLE
+   * @throws UnknownSourceException if the namespace does not derive from one of the sources
    */
-  static WaitPlan of(
-      NamespaceEntry namespace, Set<String> sources, Topics topics, DispatcherContext context) {
+  static TableFlow of(
+      NamespaceEntry namespace, Set<String> sources, DispatcherContext context, FlowContext flows) {
     String own = namespace.getRules().getName();
-    var views =
-        ListStoredDefinitionsRequest.newBuilder()
-            .setKind(TableInput.VIEW)
-            .setName(ClusterImage.publicName(namespace));
-    var sinks = ListStoredDefinitionsRequest.newBuilder().setKind(TableInput.SINK);
     TableGeneration writer =
-        writer(own, views.build(), context)
-            .or(() -> writer(own, sinks.build(), context))
+        candidates(ClusterImage.publicName(namespace)).stream()
+            .flatMap(request -> writer(own, request.build(), context).stream())
+            .findFirst()
             .orElseThrow(WaitPlan::notDerived);
-    TableFlow whole = TableFlow.of(writer, own, FlowContext.of(context, topics));
-    GenerationFlow flow = whole.nodes().get(whole.nodes().size() - 1).flow();
-    Map<ChangeTopics, Map<TableName, ColumnUse>> probed = new HashMap<>();
-    for (DefinitionName input :
-        sources.isEmpty()
-            ? flow.tables().keySet()
-            : sources.stream().map(TableInput::parse).toList()) {
-      if (!flow.tables().containsKey(input)) {
-        throw ByssusException.invalid(
-            "commits",
-            "names %s, but %s reads %s"
-                .formatted(input, writer.definition(), flow.tables().keySet()));
-      }
-      if (TableInput.isDerived(input)) {
-        throw hasNoCommits(input.toString());
-      }
-      probed.put(
-          TableInput.topics(context.clusterName(), input, writer.inputs().get(input)),
-          flow.tables().get(input));
+    TableFlow flow =
+        TableFlow.of(writer, own, flows)
+            .from(root -> root.hasCommits() && !root.tables().isEmpty());
+    List<DefinitionName> known =
+        flow.roots().stream().map(root -> root.generation().definition()).distinct().toList();
+    if (known.isEmpty()) {
+      throw notDerived();
     }
-    return new WaitPlan(
-        writer.definition(),
-        probed,
-        whole.from(root -> probed.containsKey(root.topics())).stages());
+    for (String source : sources) {
+      if (known.stream().noneMatch(one -> one.name().equals(source))) {
+        throw new UnknownSourceException(source, known);
+      }
+    }
+    return flow.from(root -> sources.isEmpty() || sources.contains(root.topics().source()));
+  }
+
+  /** A definition serves its name, or that name with a suffix. A mirror can serve any name. */
+  private static List<ListStoredDefinitionsRequest.Builder> candidates(String served) {
+    int suffix = served.lastIndexOf('-');
+    return List.of(
+        ListStoredDefinitionsRequest.newBuilder().setName(served),
+        ListStoredDefinitionsRequest.newBuilder()
+            .setName(suffix > 0 ? served.substring(0, suffix) : served),
+        ListStoredDefinitionsRequest.newBuilder().setKind(TableInput.SINK));
   }
 
   private static Optional<TableGeneration> writer(
@@ -83,9 +66,10 @@ record WaitPlan(
     for (var page :
         Pages.all(candidates, next -> StoredGenerations.page(context.controlPlane(), next))) {
       for (var definition : page.getDefinitionsList()) {
-        var name = new DefinitionName(candidates.getKind(), definition.getName());
+        var name = new DefinitionName(definition.getKind(), definition.getName());
         for (var generation : definition.getGenerationsList()) {
-          if (generation.getNamespacesMap().containsValue(namespace)) {
+          if (TableInput.KINDS.contains(name.kind())
+              && generation.getNamespacesMap().containsValue(namespace)) {
             if (generation.getFrozen()) {
               throw name.frozenError();
             }
@@ -100,14 +84,7 @@ record WaitPlan(
   static ByssusException notDerived() {
     return ByssusException.invalid(
         "namespace",
-        "is neither a view nor the mirror of a captured table; read it without waiting for a"
-            + " commit");
-  }
-
-  static ByssusException hasNoCommits(String input) {
-    return ByssusException.invalid(
-        "commits",
-        "cannot include %s, which does not capture a SQL database; name only the sources that do, as in SOURCE=now"
-            .formatted(input));
+        "does not derive from PostgreSQL, MySQL or MariaDB, so it has no commits to wait for; read"
+            + " it without 'after'");
   }
 }

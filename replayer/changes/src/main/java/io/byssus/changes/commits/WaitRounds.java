@@ -1,11 +1,12 @@
 package io.byssus.changes.commits;
 
+import io.byssus.definitions.DefinitionName;
 import io.byssus.runtime.Await;
-import io.byssus.runtime.kafka.KafkaClients;
-import io.byssus.runtime.kafka.Topics;
-import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.ProbeSender;
-import io.byssus.tables.TopicClock;
+import io.byssus.tables.flow.FlowBarrier;
+import io.byssus.tables.flow.FlowContext;
+import io.byssus.tables.flow.TableFlow;
+import io.byssus.tables.flow.TableFlow.Root;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.HashMap;
@@ -21,63 +22,78 @@ final class WaitRounds implements AutoCloseable {
   private static final Duration MIN_PAUSE = Duration.ofMillis(5);
   private static final Duration MAX_PAUSE = Duration.ofMillis(100);
 
-  private final WaitPlan plan;
-  private final KafkaClients kafka;
-  private final Topics topics;
+  private final TableFlow flow;
+  private final FlowBarrier barrier;
   private final ProbeSender probes;
 
-  /** Shares {@code topics} and {@code producer} with other instances. */
-  WaitRounds(WaitPlan plan, KafkaClients kafka, Topics topics, Producer<byte[], byte[]> producer) {
-    this.plan = plan;
-    this.kafka = kafka;
-    this.topics = topics;
-    probes = new ProbeSender(plan.probed().keySet(), kafka, topics, producer);
+  /** Shares the context's topics and {@code producer} with other instances. */
+  WaitRounds(TableFlow flow, FlowContext context, Producer<byte[], byte[]> producer) {
+    this.flow = flow;
+    barrier = new FlowBarrier(context, Clock.systemUTC(), flow.stages());
+    probes =
+        new ProbeSender(
+            flow.roots().stream().map(Root::topics).toList(),
+            context.kafka(),
+            context.topics(),
+            producer);
   }
 
   /**
    * Waits until the namespace includes everything that was committed before this call.
    *
    * @param continues receives the current obstacle, and returns whether a caller is still waiting
-   * @return the positions that are included, by source; empty if no caller is waiting
+   * @return the positions that are included, by source; empty if no caller is waiting, after which
+   *     this instance must be closed
    */
-  Optional<Map<String, List<String>>> run(Predicate<String> continues) throws InterruptedException {
+  Optional<Map<String, List<String>>> run(Predicate<Obstacle> continues)
+      throws InterruptedException {
     Optional<Map<String, List<String>>> captured = probe(continues);
     return captured.isPresent() && follow(continues) ? captured : Optional.empty();
   }
 
-  private Optional<Map<String, List<String>>> probe(Predicate<String> continues) {
-    plan.probed().forEach((source, tables) -> probes.start(source, tables, false));
+  /**
+   * Two paths can read different generations of one source. These are probed in turn, so that all
+   * include the position of the first.
+   */
+  private Optional<Map<String, List<String>>> probe(Predicate<Obstacle> continues) {
+    Map<String, Root> first = new HashMap<>();
+    flow.roots().forEach(root -> first.putIfAbsent(root.topics().source(), root));
+    first.values().forEach(this::start);
     Map<String, List<String>> positions = new HashMap<>();
-    for (ChangeTopics awaited : plan.probed().keySet()) {
-      while (!positions.containsKey(awaited.source())) {
-        if (!continues.test(probes.heldBy(awaited).orElseThrow())) {
+    for (Root root : flow.roots()) {
+      if (!first.containsValue(root)) {
+        start(root);
+      }
+      while (probes.heldBy(root.topics()).isPresent()) {
+        String reason = probes.heldBy(root.topics()).orElseThrow();
+        if (!continues.test(Obstacle.of(root.generation().definition(), reason))) {
           return Optional.empty();
         }
-        probes
-            .poll(MAX_PAUSE)
-            .forEach(
-                (source, ends) -> {
-                  if (ends.isEmpty()) {
-                    throw WaitPlan.hasNoCommits("ChangeSource " + source.source());
-                  }
-                  positions.put(source.source(), ends);
-                });
+        probes.poll(MAX_PAUSE).forEach((from, ends) -> positions.putIfAbsent(from.source(), ends));
       }
     }
     return Optional.of(positions);
   }
 
-  private boolean follow(Predicate<String> continues) throws InterruptedException {
-    var clock = new TopicClock(topics, kafka, Clock.systemUTC(), plan.stages());
+  private void start(Root root) {
+    probes.start(root.topics(), root.tables(), false);
+  }
+
+  private boolean follow(Predicate<Obstacle> continues) throws InterruptedException {
+    if (!continues.test(Obstacle.NO_RESPONSE)) {
+      return false;
+    }
     long start = System.nanoTime();
-    while (!clock.step()) {
-      if (!continues.test(clock.obstacle(plan.definition()))) {
+    while (!barrier.step()) {
+      DefinitionName holder = flow.owner(barrier.group()).definition();
+      if (!continues.test(Obstacle.of(holder, barrier.obstacle(holder)))) {
         return false;
       }
       // A pause adds at most a tenth to a wait, and a long wait sends few requests.
       long pause = Math.min(MAX_PAUSE.toNanos(), (System.nanoTime() - start) / 10);
       Await.pause(Duration.ofNanos(Math.max(MIN_PAUSE.toNanos(), pause)));
     }
+    barrier.restart();
     return true;
   }
 

@@ -1,2 +1,2 @@
-/** Waits in a dispatcher until a view or a mirror includes a database's commits. */
+/** Waits in a dispatcher until the results of a definition include a database's commits. */
 package io.byssus.changes.commits;

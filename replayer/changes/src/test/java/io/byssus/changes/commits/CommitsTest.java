@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.definitions.DefinitionName;
 import io.byssus.model.ByssusException;
 import io.byssus.proto.changes.v1.AwaitCommitRequest;
 import io.byssus.proto.changes.v1.SourceCommit;
@@ -20,9 +21,14 @@ class CommitsTest {
   private static final String B = "aaaaaaaa-71ca-11e1-9e33-c80aa9429562";
 
   private static Commits of(String position) {
+    return of(position, true);
+  }
+
+  private static Commits of(String position, boolean mayDescribe) {
     var commit = SourceCommit.newBuilder().setSource("shop").setPosition(position);
     return Commits.of(
-        AwaitCommitRequest.newBuilder().setNamespace("orders").addCommits(commit).build());
+        AwaitCommitRequest.newBuilder().setNamespace("orders").addCommits(commit).build(),
+        source -> mayDescribe);
   }
 
   private static boolean includes(String end, String position) {
@@ -63,6 +69,31 @@ class CommitsTest {
   }
 
   @Test
+  void errorsShowOnlyWhatTheCallerMayDescribe() {
+    var ends = Map.of("shop", List.of("0/10"));
+    assertTrue(of("0/11").beyond(ends).orElseThrow().contains("ends at 0/10, before 0/11"));
+    assertTrue(of("0/11", false).beyond(ends).orElseThrow().contains("ends before 0/11"));
+    String refusal =
+        assertThrows(ByssusException.class, () -> of("0-1-2", false).beyond(ends)).getMessage();
+    assertTrue(refusal.contains("of another form") && !refusal.contains("0/10"), refusal);
+
+    var salaries = new DefinitionName("Aggregate", "salaries");
+    var obstacle = Obstacle.of(salaries, "Aggregate salaries is behind");
+    assertEquals("Aggregate salaries is behind", obstacle.describe(false, any -> true));
+    assertTrue(obstacle.describe(true, any -> true).contains("'byssus resume Aggregate salaries'"));
+    for (boolean paused : List.of(true, false)) {
+      String text = obstacle.describe(paused, any -> false);
+      assertFalse(text.contains("salaries"), text);
+      assertEquals(paused, text.contains("is paused"), text);
+    }
+
+    var crm = new DefinitionName("ChangeSource", "crm");
+    var unknown =
+        new UnknownSourceException("shop", List.of(crm, new DefinitionName("ChangeSource", "hr")));
+    assertTrue(unknown.toError("orders", crm::equals).getMessage().endsWith("or name crm"));
+  }
+
+  @Test
   void longSetsAreAcceptedUpToTheLimit() {
     assertTrue(includes("0-1-2", "0-1-2,".repeat(1_360) + "0-1-1"));
     assertTrue(includes(A + ":1-9", A + ":1".repeat(4_000)));
@@ -72,7 +103,9 @@ class CommitsTest {
   @Test
   void onlyNamedPositionsCanBeAnsweredFromAnEarlierRound() {
     assertTrue(of("").now() && of("NOW").now());
-    assertTrue(Commits.of(AwaitCommitRequest.newBuilder().setNamespace("orders").build()).now());
+    assertTrue(
+        Commits.of(AwaitCommitRequest.newBuilder().setNamespace("orders").build(), source -> true)
+            .now());
     assertFalse(of("0/1").now());
     assertFalse(of("now").wereIncludedIn(Map.of("shop", List.of("0-1-10"))));
   }

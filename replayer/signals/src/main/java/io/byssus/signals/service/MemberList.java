@@ -62,6 +62,21 @@ final class MemberList {
     Caller.current().require(read);
   }
 
+  /**
+   * Replaces the id of the segment's own namespace, which a wait for commits returns, with that of
+   * the same generation's members.
+   */
+  static ListMembersRequest withMembersId(ClusterImage map, ListMembersRequest request) {
+    ListMembersRequest.Builder translated = request.toBuilder();
+    map.namespace(request.getSegment())
+        .filter(own -> own.getRules().getNamespaceId() == request.getOptions().getNamespaceId())
+        .flatMap(own -> map.namespace(SegmentSpec.members(request.getSegment())))
+        .ifPresent(
+            members ->
+                translated.getOptionsBuilder().setNamespaceId(members.getRules().getNamespaceId()));
+    return translated.build();
+  }
+
   CompletableFuture<ListMembersResponse> run() {
     ByteString token = request.getPageToken();
     if (token.isEmpty()) {

@@ -144,8 +144,9 @@ public final class SignalService implements BindableService, AutoCloseable {
     fields.atMost(
         "page_size", Integer.toUnsignedLong(request.getPageSize()), MAX_RESULTS, "members");
     fields.finish();
-    MemberList.requireReadable(map.get(), request.getSegment());
-    return new MemberList(reads, request).run();
+    ClusterImage image = map.get();
+    MemberList.requireReadable(image, request.getSegment());
+    return new MemberList(reads, MemberList.withMembersId(image, request)).run();
   }
 
   private SendEventsResponse sendEvents(SendEventsRequest request) {

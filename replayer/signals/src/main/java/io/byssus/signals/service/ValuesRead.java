@@ -125,8 +125,11 @@ final class ValuesRead {
     if (open.isEmpty()) {
       return CompletableFuture.completedFuture(null);
     }
+    // The id in the options is that of the rows, whose reads have checked it.
     var pages =
-        MultiScanRequest.newBuilder().setNamespace(source.items()).setOptions(request.getOptions());
+        MultiScanRequest.newBuilder()
+            .setNamespace(source.items())
+            .setOptions(request.getOptions().toBuilder().clearNamespaceId());
     open.forEach(key -> pages.addScans(key.itemScan()));
     return inContext(() -> reads.multiScan(pages.build()))
         .thenCompose(
