@@ -37,6 +37,7 @@ public final class Catalog {
             Signals.on(stage),
             Graphs.on(stage),
             Views.on(stage),
+            Chains.on(stage),
             ManyDefinitions.on(stage, roundLength),
             Snapshots.on(stage),
             OptionCosts.on(stage, roundLength),

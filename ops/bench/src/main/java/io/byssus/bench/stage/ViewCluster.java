@@ -71,6 +71,7 @@ public final class ViewCluster implements AutoCloseable {
   private final Map<String, OrderChanges> views = new HashMap<>();
   private Closing joins = new Closing();
   private IndexedCustomers indexed;
+  private WalletChain wallets;
 
   private ViewCluster(ReplayerCluster cluster, CapturedDatabase database) {
     this.cluster = cluster;
@@ -155,6 +156,14 @@ public final class ViewCluster implements AutoCloseable {
       indexed = new IndexedCustomers(cluster, database);
     }
     return indexed;
+  }
+
+  /** A chain of three definitions, which the first call creates. */
+  public WalletChain wallets() throws Exception {
+    if (wallets == null) {
+      wallets = new WalletChain(cluster, database);
+    }
+    return wallets;
   }
 
   /** Has Kafka Streams' own join keep them, with a sink that writes as a view's does. */
