@@ -26,7 +26,7 @@ public final class FlowBarrier {
   private static final int PROBE_FORMAT = 4;
 
   /** Below this format, a replayer that publishes no due times may have taken over a task. */
-  private static final int DUE_TIMES_FORMAT = Formats.TYPES;
+  static final int DUE_TIMES_FORMAT = Formats.TYPES;
 
   /**
    * A task keeps a probe only in memory, so its next owner needs another. Due timers usually fire

@@ -1,5 +1,6 @@
 package io.byssus.tables.flow;
 
+import com.google.common.base.Suppliers;
 import io.byssus.definitions.family.MeasuredFlow;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeTopics;
@@ -29,10 +30,7 @@ final class MeasuredFlows {
    */
   static MeasuredFlow of(TableGeneration generation, GenerationFlow flow, FlowContext context) {
     List<Stage> stages =
-        Stream.concat(flow.computing().stream(), flow.serving().stream())
-            .distinct()
-            .map(MeasuredFlows::withoutProbes)
-            .toList();
+        Stream.concat(flow.computing().stream(), flow.serving().stream()).distinct().toList();
     Set<String> tableTopics = new HashSet<>();
     flow.tables()
         .forEach(
@@ -60,40 +58,66 @@ final class MeasuredFlows {
         readsEvents,
         (input, report) ->
             HeldTables.narrow(input, report, flow.tables().getOrDefault(input, Map.of())),
-        () -> new StagePass(new FlowBarrier(context, Clock.systemUTC(), stages), flow.delivery()));
+        new Passes(flow, stages, context)::start);
   }
 
-  /** A probe is a record, and would wake a sleeping generation. */
-  private static Stage withoutProbes(Stage stage) {
-    return stage.deferred() == Deferred.PROBED
-        ? new Stage(stage.group(), stage.partitions())
-        : stage;
-  }
+  /** The passes of one generation, one after the other. They share a barrier. */
+  private static final class Passes {
+    private final GenerationFlow flow;
+    private final List<Stage> stages;
+    private final FlowContext context;
 
-  private static final class StagePass implements MeasuredFlow.Pass {
-    private final FlowBarrier stages;
-    private final Supplier<BooleanSupplier> delivery;
+    /** Null before the first pass. */
+    private FlowBarrier barrier;
 
-    /** Null until the stages have passed. */
-    private BooleanSupplier delivered;
+    private boolean awaitsCorrections;
 
-    StagePass(FlowBarrier stages, Supplier<BooleanSupplier> delivery) {
+    Passes(GenerationFlow flow, List<Stage> stages, FlowContext context) {
+      this.flow = flow;
       this.stages = stages;
-      this.delivery = delivery;
+      this.context = context;
     }
 
-    @Override
-    public Optional<String> step() {
-      if (!stages.step()) {
-        return Optional.of(
-            stages.lag() > 0
-                ? "it has " + stages.lag() + " records to process"
-                : "it is deleting rows after a snapshot, a truncation or their expiry");
+    MeasuredFlow.Pass start() {
+      Supplier<FlowBarrier> started = Suppliers.memoize(this::startBarrier);
+      Supplier<BooleanSupplier> delivered = Suppliers.memoize(flow.delivery()::get);
+      return () -> {
+        if (!started.get().step()) {
+          return Optional.of(
+              barrier.lag() > 0
+                  ? "it has " + barrier.lag() + " records to process"
+                  : "it has timers, deletions or corrections left to process");
+        }
+        return delivered.get().getAsBoolean()
+            ? Optional.empty()
+            : Optional.of("its receiver has not accepted all changes");
+      };
+    }
+
+    /**
+     * The readers of tables also await their timers and corrections, because a commit can cause
+     * them. In earlier formats that would need a probe in every pass.
+     */
+    private FlowBarrier startBarrier() {
+      boolean awaits =
+          awaitsCorrections
+              || (!flow.tables().isEmpty()
+                  && stages.stream().anyMatch(stage -> stage.deferred() == Deferred.PROBED)
+                  && context.format() >= FlowBarrier.DUE_TIMES_FORMAT);
+      if (barrier != null && awaits == awaitsCorrections) {
+        barrier.restart();
+      } else {
+        List<Stage> awaited = awaits ? stages : stages.stream().map(Passes::withoutProbes).toList();
+        barrier = new FlowBarrier(context, Clock.systemUTC(), awaited);
+        awaitsCorrections = awaits;
       }
-      delivered = delivered == null ? delivery.get() : delivered;
-      return delivered.getAsBoolean()
-          ? Optional.empty()
-          : Optional.of("its receiver has not accepted all changes");
+      return barrier;
+    }
+
+    private static Stage withoutProbes(Stage stage) {
+      return stage.deferred() == Deferred.PROBED
+          ? new Stage(stage.group(), stage.partitions())
+          : stage;
     }
   }
 }
