@@ -135,11 +135,6 @@ public final class TableFlow {
     return Stream.concat(computing(nodes), last().flow.serving().stream()).toList();
   }
 
-  /** The {@link #stages} without repetitions, which is enough for a measurement. */
-  public List<Stage> singlePass() {
-    return stages().stream().distinct().toList();
-  }
-
   /** The generation to which the consumer group of one of the {@link #stages} belongs. */
   public TableGeneration owner(String group) {
     return nodes.stream()
