@@ -45,7 +45,7 @@ final class ExamplesTest {
           "ops/docs/capture.md",
           "ops/docs/sources/namespace.md",
           "ops/docs/views.md",
-          "ops/docs/own-commits.md",
+          "ops/docs/commits.md",
           "ops/docs/definitions.md",
           "ops/docs/signals.md",
           "ops/docs/events.md",
