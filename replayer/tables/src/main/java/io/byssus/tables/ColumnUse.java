@@ -16,6 +16,11 @@ public record ColumnUse(Set<String> named, boolean wholeRows) {
     named = Set.copyOf(named);
   }
 
+  /** Whether the reader depends on a column. */
+  public boolean includes(String column) {
+    return wholeRows || named.contains(column);
+  }
+
   /** Returns the use of both. */
   public ColumnUse and(ColumnUse other) {
     return new ColumnUse(Sets.union(named, other.named), wholeRows || other.wholeRows);

@@ -230,10 +230,12 @@ class PostgresRereadTest {
     assertEquals(List.of("Body?", "secret"), causes(posts()));
     assertEquals(
         Optional.of("can have TOASTed values in column Body? without REPLICA IDENTITY FULL"),
-        posts().rereadCause(ColumnUse.WHOLE_ROWS));
+        posts().rereadCause(ColumnUse.WHOLE_ROWS::includes));
     assertEquals(
         Optional.empty(),
-        posts().captured("Body?"::equals, "secret"::equals).rereadCause(ColumnUse.WHOLE_ROWS));
+        posts()
+            .captured("Body?"::equals, "secret"::equals)
+            .rereadCause(ColumnUse.WHOLE_ROWS::includes));
     try (Connection migration = server.connect();
         Statement statement = migration.createStatement()) {
       statement.execute("BEGIN; LOCK TABLE posts");
@@ -258,7 +260,7 @@ class PostgresRereadTest {
   /** The columns whose readers do not get {@code transaction} by default. */
   static List<String> causes(Table table) {
     return table.columns().keySet().stream()
-        .filter(column -> table.rereadCause(use(column)).isPresent())
+        .filter(column -> table.rereadCause(use(column)::includes).isPresent())
         .toList();
   }
 }

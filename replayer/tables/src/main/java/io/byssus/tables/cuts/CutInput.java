@@ -69,7 +69,7 @@ public record CutInput(
         .flatMap(
             name ->
                 (definitions.containsKey(name)
-                        ? definitions.get(name).rereadCause(tables.get(name))
+                        ? definitions.get(name).rereadCause(tables.get(name)::includes)
                         : Optional.of("could not be checked"))
                     .map(cause -> new Weakness(name.toString(), cause)).stream())
         .findFirst();

@@ -1,6 +1,5 @@
 package io.byssus.tables.origin;
 
-import io.byssus.tables.ColumnUse;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -20,9 +19,9 @@ public record Reread(Kind kind, String column) {
     TOASTED
   }
 
-  /** Describes this reason if it can hold a reader. */
-  Optional<String> cause(ColumnUse use) {
-    if (kind != Kind.CASCADE && !use.wholeRows() && !use.named().contains(column)) {
+  /** Describes this reason if it can hold a reader of some columns. */
+  Optional<String> cause(Predicate<String> used) {
+    if (kind != Kind.CASCADE && !used.test(column)) {
       return Optional.empty();
     }
     return Optional.of(

@@ -2,7 +2,6 @@ package io.byssus.tables.origin;
 
 import io.byssus.expressions.ValueShape;
 import io.byssus.model.Formats;
-import io.byssus.tables.ColumnUse;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -84,11 +83,13 @@ public record Table(
 
   /**
    * Returns why ordinary writes can hold a reader of whole transactions, such as "has a foreign key
-   * with an ON DELETE action". Before {@link Formats#LOGGED_ROWS}, pass {@link
-   * ColumnUse#WHOLE_ROWS}, because any row that is read again then holds every reader.
+   * with an ON DELETE action".
+   *
+   * @param used the columns of the reader. Before {@link Formats#LOGGED_ROWS}, it must accept all,
+   *     because any row that is read again then holds every reader.
    */
-  public Optional<String> rereadCause(ColumnUse use) {
-    return rereads.stream().flatMap(reread -> reread.cause(use).stream()).findFirst();
+  public Optional<String> rereadCause(Predicate<String> used) {
+    return rereads.stream().flatMap(reread -> reread.cause(used).stream()).findFirst();
   }
 
   /** Whether rows can have undeclared fields. */

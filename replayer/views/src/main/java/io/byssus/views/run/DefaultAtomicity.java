@@ -4,7 +4,6 @@ import io.byssus.client.NamespaceNotFoundException;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.yaml.Definitions;
 import io.byssus.model.Formats;
-import io.byssus.tables.ColumnUse;
 import io.byssus.tables.SourceDatabases;
 import io.byssus.tables.ViewNames;
 import io.byssus.tables.cuts.Atomicity;
@@ -66,9 +65,8 @@ record DefaultAtomicity(ViewSpec spec, SourceDatabases databases) {
                         ? tables
                             .get(table)
                             .rereadCause(
-                                format < Formats.LOGGED_ROWS
-                                    ? ColumnUse.WHOLE_ROWS
-                                    : used.of(table))
+                                column ->
+                                    format < Formats.LOGGED_ROWS || used.of(table).includes(column))
                         : Optional.of("could not be checked"))
                     .map(cause -> table.table() + " " + cause).stream())
         .findFirst()
