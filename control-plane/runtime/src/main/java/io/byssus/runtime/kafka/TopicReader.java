@@ -89,6 +89,32 @@ public final class TopicReader implements AutoCloseable {
   }
 
   /**
+   * The offsets after the last records that precede some ends; 0 for a partition without records.
+   * Unlike the ends, they do not depend on transaction markers and aborted records.
+   */
+  public Map<TopicPartition, Long> recordEnds(Map<TopicPartition, Long> ends) {
+    Map<TopicPartition, Long> found = new HashMap<>();
+    Map<TopicPartition, Long> unsearched = new HashMap<>(ends);
+    for (long window = 4; !unsearched.isEmpty(); window *= 8) {
+      long size = window;
+      Map<TopicPartition, Long> from = new HashMap<>(unsearched);
+      from.replaceAll((partition, end) -> Math.max(0, end - size));
+      read(
+          from,
+          unsearched,
+          record ->
+              found.put(
+                  new TopicPartition(record.topic(), record.partition()), record.offset() + 1));
+      unsearched = from;
+      unsearched
+          .entrySet()
+          .removeIf(rest -> rest.getValue() == 0 || found.containsKey(rest.getKey()));
+    }
+    ends.keySet().forEach(partition -> found.putIfAbsent(partition, 0L));
+    return found;
+  }
+
+  /**
    * Passes every record that was written before this call to {@code visitor}, until it returns
    * false. Waits for the transactions that are open.
    *

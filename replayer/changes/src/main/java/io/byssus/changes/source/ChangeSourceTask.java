@@ -16,7 +16,6 @@ import io.byssus.changes.source.TopicRecords.Position;
 import io.byssus.runtime.Await;
 import io.byssus.runtime.FaultPoint;
 import io.byssus.runtime.kafka.KafkaClients;
-import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.Probe;
 import io.byssus.tables.TableName;
@@ -101,11 +100,8 @@ public final class ChangeSourceTask extends SourceTask {
     // The connector's configuration holds all settings of its clients.
     var clients = new KafkaClients(String.valueOf(kafka.get("bootstrap.servers")));
     var names = new ChangeTopics(prefix);
-    topics =
-        new TableTopics(
-            new Topics(clients.admin(prefix + "topics", kafka), names.cluster()),
-            names,
-            Integer.parseInt(config.get(ChangeSourceConfig.PARTITIONS)));
+    int partitions = Integer.parseInt(config.get(ChangeSourceConfig.PARTITIONS));
+    topics = TableTopics.open(clients, kafka, names, partitions);
     if (server.keepsSchemaHistory()) {
       topics.createSchemaHistory();
     }

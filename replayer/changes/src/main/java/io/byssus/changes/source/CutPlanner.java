@@ -26,7 +26,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds the last commit of each poll, and returns its {@link Cut} in the next poll, when Kafka has
- * assigned the offsets. See decision 0079. Not thread-safe.
+ * assigned the offsets. Each offset directly follows a record, so a topic without new records has
+ * the same offsets in every cut. See decision 0079. Not thread-safe.
  */
 final class CutPlanner {
   private static final Logger log = LoggerFactory.getLogger(CutPlanner.class);
@@ -40,6 +41,9 @@ final class CutPlanner {
   private final LongSupplier nanos;
   private final Set<String> requested = new HashSet<>();
   private final Map<String, Tracked> tracked = new HashMap<>();
+
+  /** By topic, the offsets after its last records. Finding them is slow, so they never expire. */
+  private final Map<String, List<Long>> ends = new HashMap<>();
 
   /** The tables that had a notice after the last commit. */
   private final Set<TableName> noticed = new HashSet<>();
@@ -68,17 +72,24 @@ final class CutPlanner {
     /** How many records of each partition follow the planned cut. */
     final int[] later;
 
+    /**
+     * The offsets of the planned cut in the partitions whose records of this poll all follow it.
+     */
+    final Map<Integer, Long> unchanged = new HashMap<>();
+
     long requestedAt;
     StaleColumns stale = StaleColumns.ALL;
 
     Tracked(TableName table, List<Long> ends) {
       this.table = table;
-      this.ends = new ArrayList<>(ends);
+      this.ends = ends;
       later = new int[ends.size()];
     }
 
     List<Long> offsets() {
-      return IntStream.range(0, later.length).mapToObj(p -> ends.get(p) - later[p]).toList();
+      return IntStream.range(0, later.length)
+          .mapToObj(p -> unchanged.getOrDefault(p, ends.get(p) - later[p]))
+          .toList();
     }
   }
 
@@ -130,9 +141,7 @@ final class CutPlanner {
   private void accept(long now) {
     for (String topic : requested) {
       if (!tracked.containsKey(topic)) {
-        topics
-            .table(topic)
-            .ifPresent(table -> tracked.put(topic, new Tracked(table, topics.ends(topic))));
+        topics.table(topic).ifPresent(table -> tracked.put(topic, new Tracked(table, ends(topic))));
       }
       Optional.ofNullable(tracked.get(topic)).ifPresent(one -> one.requestedAt = now);
     }
@@ -144,6 +153,10 @@ final class CutPlanner {
     } catch (DatabaseException e) {
       log.warn("Failed to query the end of the database's log, and will retry: {}", e.getMessage());
     }
+  }
+
+  private List<Long> ends(String topic) {
+    return ends.computeIfAbsent(topic, any -> new ArrayList<>(topics.recordEnds(topic)));
   }
 
   /** Records a change of a row. */
@@ -196,11 +209,23 @@ final class CutPlanner {
               ? StaleColumns.ALL
               : earlier.then(stale.apply(one.table)).then(stream.ahead(one.table));
       Arrays.fill(one.later, 0);
+      one.unchanged.clear();
     }
+    countLater(records, included);
+  }
+
+  private void countLater(List<SourceRecord> records, int included) {
     for (SourceRecord record : records.subList(included, records.size())) {
       Tracked one = tracked.get(record.topic());
       if (one != null) {
         one.later[record.kafkaPartition()]++;
+        one.unchanged.put(record.kafkaPartition(), one.ends.get(record.kafkaPartition()));
+      }
+    }
+    for (SourceRecord record : records.subList(0, included)) {
+      Tracked one = tracked.get(record.topic());
+      if (one != null) {
+        one.unchanged.remove(record.kafkaPartition());
       }
     }
   }
@@ -218,10 +243,10 @@ final class CutPlanner {
 
   /** Records the offset of a committed record. Those of one poll and partition are consecutive. */
   void written(SourceRecord record, long offset) {
-    Tracked one = tracked.get(record.topic());
-    if (one != null) {
+    List<Long> known = ends.get(record.topic());
+    if (known != null) {
       int partition = record.kafkaPartition();
-      one.ends.set(partition, Math.max(one.ends.get(partition), offset + 1));
+      known.set(partition, Math.max(known.get(partition), offset + 1));
     }
   }
 }

@@ -1,7 +1,10 @@
 package io.byssus.changes.source;
 
 import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import io.byssus.runtime.Await;
+import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.TopicReader;
 import io.byssus.runtime.kafka.TopicSpec;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeTopics;
@@ -48,14 +51,26 @@ class TableTopics implements AutoCloseable {
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
 
   private final Topics kafka;
+  private final TopicReader reader;
   private final ChangeTopics names;
   private final int partitions;
   private final Map<TableName, String> created = new HashMap<>();
   private final Set<String> others = new HashSet<>();
   private Set<TableName> tables;
 
-  TableTopics(Topics kafka, ChangeTopics names, int partitions) {
+  /** Connects with the settings of a connector's clients. */
+  static TableTopics open(
+      KafkaClients clients, Map<String, Object> settings, ChangeTopics names, int partitions) {
+    return new TableTopics(
+        new Topics(clients.admin(names.prefix() + "topics", settings), names.cluster()),
+        new TopicReader(clients, names.prefix() + "ends", RETRY_TIMEOUT, settings),
+        names,
+        partitions);
+  }
+
+  TableTopics(Topics kafka, TopicReader reader, ChangeTopics names, int partitions) {
     this.kafka = kafka;
+    this.reader = reader;
     this.names = names;
     this.partitions = partitions;
   }
@@ -172,6 +187,15 @@ class TableTopics implements AutoCloseable {
     return ends(topic, partitions);
   }
 
+  /** The offset after the last committed record in each partition of an existing topic. */
+  List<Long> recordEnds(String topic) {
+    List<TopicPartition> all = Topics.partitions(topic, partitions);
+    List<Long> ends = ends(topic);
+    Map<TopicPartition, Long> found =
+        reader.recordEnds(Maps.toMap(all, partition -> ends.get(partition.partition())));
+    return all.stream().map(found::get).toList();
+  }
+
   /** The offset that the next request for a snapshot gets. */
   long requestsEnd() {
     return ends(requests(), 1).get(0);
@@ -206,6 +230,8 @@ class TableTopics implements AutoCloseable {
 
   @Override
   public void close() {
-    kafka.close();
+    try (kafka) {
+      reader.close();
+    }
   }
 }

@@ -70,6 +70,26 @@ final class CutPlannerTest {
   }
 
   @Test
+  void aCutBeforeAllRecordsOfAPollExcludesTheTransactionMarkerBeforeThem() {
+    assertEquals(USABLE, nextCut(() -> {}));
+    var row = new SourceRecord(Map.of(), Map.of(), "rows", 0, null, null);
+    planner.request("rows");
+    planner.begin();
+    planner.committed(0);
+    planner.changed();
+    planner.end(1, missing, List.of(row));
+    planner.written(row, 8);
+    assertEquals(USABLE, planner.begin());
+
+    planner.committed(1);
+    planner.changed();
+    planner.end(2, missing, List.of(row, row));
+    planner.written(row, 10);
+    planner.written(row, 11);
+    assertEquals(Optional.of(new Cut(Map.of("rows", List.of(11L)))), planner.begin());
+  }
+
+  @Test
   void aRequestExpires() {
     assertEquals(USABLE, nextCut(() -> nanos += TimeUnit.MINUTES.toNanos(2)));
     skipping = true;

@@ -13,7 +13,7 @@ final class ModelTopics extends TableTopics {
   private final LongSupplier end;
 
   ModelTopics(TableName only, LongSupplier end) {
-    super(null, null, 1);
+    super(null, null, null, 1);
     this.only = only;
     this.end = end;
   }
@@ -59,5 +59,10 @@ final class ModelTopics extends TableTopics {
   @Override
   List<Long> ends(String topic) {
     return List.of(end.getAsLong());
+  }
+
+  @Override
+  List<Long> recordEnds(String topic) {
+    return ends(topic);
   }
 }
