@@ -97,6 +97,27 @@ final class TopicReaderTest {
   }
 
   @Test
+  void theEndOfTheRecordsIgnoresMarkersAndAbortedRecords() {
+    List<TopicPartition> all = topics.create("ends", 3, Map.of());
+    try (var producer = kafka.producer("test", Map.of("transactional.id", "ends"));
+        var reader = new TopicReader(kafka, "test")) {
+      producer.initTransactions();
+      producer.beginTransaction();
+      List.of("a", "b").forEach(value -> write(producer, all.get(0), value));
+      producer.commitTransaction();
+      producer.beginTransaction();
+      for (int i = 0; i < 50; i++) {
+        write(producer, all.get(0), "aborted");
+        write(producer, all.get(1), "aborted");
+      }
+      producer.abortTransaction();
+      assertEquals(
+          Map.of(all.get(0), 2L, all.get(1), 0L, all.get(2), 0L),
+          reader.recordEnds(topics.ends(all)));
+    }
+  }
+
+  @Test
   void aScanReturnsExactlyTheRangeOfEachPartition() {
     List<TopicPartition> all = topics.create("ranges", 3, Map.of());
     try (var producer = kafka.producer("test", Map.of());

@@ -13,10 +13,10 @@ import java.util.stream.Stream;
 public enum TableKind {
   CAPTURED(ChangeTopics.SOURCE_KIND, "changes"),
   SIGNAL(TableInput.SIGNAL, "signals", Trait.KEYED_BY_USER, Trait.TIME_IN_KEY),
-  SEGMENT(TableInput.SEGMENT, "signals", Trait.KEYED_BY_USER, Trait.MEMBERS),
+  SEGMENT(TableInput.SEGMENT, "signals", Trait.KEYED_BY_USER, Trait.MEMBERS, Trait.ATOMICITY),
   SESSION(TableInput.SESSION, "signals", Trait.KEYED_BY_USER, Trait.TIME_IN_KEY),
-  AGGREGATE(TableInput.AGGREGATE, "signals"),
-  VIEW(TableInput.VIEW, DocumentNotifications.VIEWS, Trait.DOCUMENTS),
+  AGGREGATE(TableInput.AGGREGATE, "signals", Trait.ATOMICITY),
+  VIEW(TableInput.VIEW, DocumentNotifications.VIEWS, Trait.DOCUMENTS, Trait.ATOMICITY),
   SINK(TableInput.SINK, "sink", Trait.UNTYPED);
 
   /** A property of a kind's rows. */
@@ -32,6 +32,8 @@ public enum TableKind {
      * computes them again.
      */
     DOCUMENTS,
+    /** A generation can have {@code atomicity: transaction}, and then writes marks. */
+    ATOMICITY,
     /** The rows are any JSON. */
     UNTYPED;
 

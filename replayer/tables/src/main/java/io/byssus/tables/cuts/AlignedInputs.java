@@ -81,7 +81,7 @@ final class AlignedInputs {
       changed |= marks.add(records);
     }
     // Until then the roots are unknown, and a later request replaces these cuts.
-    if (derived.stream().allMatch(marks -> marks.roots().isPresent())) {
+    if (hasRoots()) {
       for (var record : sourceCuts().map(records::records).orElse(List.of())) {
         changed |= add(record);
       }
@@ -102,6 +102,10 @@ final class AlignedInputs {
     cuts.put(record.offset(), own);
     CutNumbers.thin(cuts);
     return true;
+  }
+
+  private boolean hasRoots() {
+    return derived.stream().allMatch(marks -> marks.roots().isPresent());
   }
 
   private Map<String, ColumnUse> roots() {
@@ -191,7 +195,7 @@ final class AlignedInputs {
   /** The requests to the source, and to those views whose marks are awaited. */
   List<ProducerRecord<byte[], byte[]>> requests(Predicate<String> unread, Predicate<String> isDue) {
     List<ProducerRecord<byte[], byte[]>> requests = new ArrayList<>();
-    if (source.isPresent() && isDue.test(source.get().probes()) && !roots().isEmpty()) {
+    if (source.isPresent() && isDue.test(source.get().probes()) && hasRoots()) {
       requests.add(Cut.request(source.get().probes(), roots().keySet()));
     }
     for (InputMarks marks : derived) {

@@ -49,8 +49,7 @@ public record CutInput(
 
   /** Why this input cannot give whole commits at all. */
   public Optional<Weakness> lackOfCommits() {
-    String reason =
-        isDerived() ? "publishes its results without commit boundaries" : "is not a SQL database";
+    String reason = isDerived() ? "is read without commit boundaries" : "is not a SQL database";
     return hasCuts ? Optional.empty() : Optional.of(new Weakness(name(), reason));
   }
 

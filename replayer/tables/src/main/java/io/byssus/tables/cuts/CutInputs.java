@@ -3,22 +3,29 @@ package io.byssus.tables.cuts;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.proto.definitions.v1.Guarantee;
+import io.byssus.runtime.Await;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.ColumnUse;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableInput;
+import io.byssus.tables.TableKind.Trait;
 import io.byssus.tables.TableName;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.kafka.common.errors.InterruptException;
 
 /** Determines which inputs of a generation have cuts or marks, and what follows from that. */
 public record CutInputs(Topics topics, ReplayerContext context) {
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(40);
+
   /**
    * Resolves one input through Kafka and the control plane. The result never changes.
    *
@@ -26,17 +33,22 @@ public record CutInputs(Topics topics, ReplayerContext context) {
    */
   public CutInput resolve(DefinitionName from, int generation, Map<TableName, ColumnUse> tables) {
     ChangeTopics names = TableInput.topics(context.clusterName(), from, generation);
-    boolean derived = TableInput.isDerived(from);
-    if (derived
-        && tables.keySet().stream()
-            .map(names::topic)
-            .map(topics::describe)
-            .anyMatch(Optional::isEmpty)) {
-      throw new IllegalStateException("waiting for " + from + " to start");
+    if (Trait.ATOMICITY.holdsFor(from)) {
+      awaitTopic(from, names.topic(TableInput.derived(from).table()));
     }
     Set<ChangeTopics> sources = new HashSet<>();
     boolean hasCuts = addSources(from, generation, sources, new HashSet<>());
     return new CutInput(from, names, tables, hasCuts, sources);
+  }
+
+  /** The topic of marks is created before that of the results, or never. */
+  private void awaitTopic(DefinitionName from, String results) {
+    try {
+      Await.present(START_TIMEOUT, POLL_INTERVAL, () -> topics.describe(results))
+          .orElseThrow(() -> new IllegalStateException("waiting for " + from + " to start"));
+    } catch (InterruptedException e) {
+      throw new InterruptException(e);
+    }
   }
 
   /** Returns whether the generation has cuts or marks. */

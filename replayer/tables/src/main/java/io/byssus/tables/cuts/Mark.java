@@ -2,6 +2,8 @@ package io.byssus.tables.cuts;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.collect.Maps;
+import com.google.common.hash.Hashing;
 import io.byssus.runtime.kafka.TopicSpec;
 import io.byssus.tables.CaptureJson;
 import io.byssus.tables.ChangeTopics;
@@ -11,6 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -54,6 +57,13 @@ public record Mark(Map<String, List<Long>> offsets, Map<String, Root> roots, lon
   /** The topic of a generation's marks. It must be created before the topic of its results. */
   public static TopicSpec topic(ChangeTopics generation) {
     return new TopicSpec(generation.cuts(), 1, SETTINGS);
+  }
+
+  /** A short text that is equal for marks with the same offsets and roots. */
+  public String digest() {
+    var text =
+        new TreeMap<>(offsets) + " " + new TreeMap<>(Maps.transformValues(roots, Root::offsets));
+    return Hashing.murmur3_128().hashString(text, UTF_8).toString();
   }
 
   /** Returns the record, which must be written in a transaction that the owner's group fences. */

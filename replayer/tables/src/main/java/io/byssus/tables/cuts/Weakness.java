@@ -1,5 +1,7 @@
 package io.byssus.tables.cuts;
 
+import java.util.Optional;
+
 /**
  * An input that keeps a generation from showing whole commits.
  *
@@ -7,6 +9,14 @@ package io.byssus.tables.cuts;
  * @param reason completes a sentence that begins with the input
  */
 public record Weakness(String input, String reason) {
+  /** Reads {@link #toString}; empty for an empty text. */
+  public static Optional<Weakness> parse(String text) {
+    int space = text.indexOf(' ');
+    return space < 0
+        ? Optional.empty()
+        : Optional.of(new Weakness(text.substring(0, space), text.substring(space + 1)));
+  }
+
   @Override
   public String toString() {
     return input + " " + reason;

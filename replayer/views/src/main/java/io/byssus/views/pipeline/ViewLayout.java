@@ -26,6 +26,8 @@ import java.util.Set;
  * @param rowReason why a new view did not get {@code transaction}; otherwise empty
  * @param types the type of every table, instead of {@code numbers}; empty if the generation was
  *     created before format 5
+ * @param marks whether a view with {@code transaction} writes marks, and stops at those of its
+ *     inputs; false before format 5
  */
 public record ViewLayout(
     List<JoinKey> joins,
@@ -34,7 +36,8 @@ public record ViewLayout(
     Map<ViewTable, NumberColumns> numbers,
     Atomicity atomicity,
     String rowReason,
-    Map<ViewTable, TableType> types) {
+    Map<ViewTable, TableType> types,
+    boolean marks) {
   /** Its key among the mirrored rows. No row or reference has this key. */
   public static final Key KEY = Key.of("layout", "joins");
 
@@ -51,7 +54,7 @@ public record ViewLayout(
       boolean keyIndex,
       List<String> schemaless,
       Map<ViewTable, NumberColumns> numbers) {
-    this(joins, keyIndex, schemaless, numbers, Atomicity.ROW, "", Map.of());
+    this(joins, keyIndex, schemaless, numbers, Atomicity.ROW, "", Map.of(), false);
   }
 
   /** A layout for tables with fixed columns. */
@@ -66,12 +69,18 @@ public record ViewLayout(
 
   /** Returns this layout with another atomicity. */
   public ViewLayout with(Atomicity chosen, String reason) {
-    return new ViewLayout(joins, keyIndex, schemaless, numbers, chosen, reason, types);
+    return new ViewLayout(joins, keyIndex, schemaless, numbers, chosen, reason, types, marks);
   }
 
   /** Returns this layout for a generation that computes with these types. */
   public ViewLayout with(Map<ViewTable, TableType> known) {
-    return new ViewLayout(joins, keyIndex, schemaless, Map.of(), atomicity, rowReason, known);
+    return new ViewLayout(
+        joins, keyIndex, schemaless, Map.of(), atomicity, rowReason, known, marks);
+  }
+
+  /** Returns this layout for a generation with {@link #marks}. */
+  public ViewLayout withMarks() {
+    return new ViewLayout(joins, keyIndex, schemaless, numbers, atomicity, rowReason, types, true);
   }
 
   /** The type of a table; empty in a generation without types. */
@@ -104,6 +113,9 @@ public record ViewLayout(
     }
     if (!types.isEmpty()) {
       fields.put("types", types.entrySet().stream().map(ViewLayout::fields).toList());
+    }
+    if (marks) {
+      fields.put("marks", true);
     }
     return JsonValues.write(fields);
   }
@@ -167,7 +179,8 @@ public record ViewLayout(
         numbers,
         Atomicity.valueOf((String) fields.getOrDefault("atomicity", Atomicity.ROW.name())),
         (String) fields.getOrDefault("row_reason", ""),
-        types);
+        types,
+        (Boolean) fields.getOrDefault("marks", false));
   }
 
   private static JoinKey joinKey(Map<?, ?> fields) {

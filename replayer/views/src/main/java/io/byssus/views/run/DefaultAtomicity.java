@@ -1,76 +1,108 @@
 package io.byssus.views.run;
 
 import io.byssus.client.NamespaceNotFoundException;
+import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.definitions.yaml.Definitions;
 import io.byssus.model.Formats;
-import io.byssus.tables.SourceDatabases;
+import io.byssus.runtime.kafka.Topics;
+import io.byssus.tables.ColumnUse;
+import io.byssus.tables.TableInput;
+import io.byssus.tables.TableName;
 import io.byssus.tables.ViewNames;
 import io.byssus.tables.cuts.Atomicity;
+import io.byssus.tables.cuts.CutInput;
+import io.byssus.tables.cuts.CutInputs;
+import io.byssus.tables.cuts.Weakness;
 import io.byssus.tables.origin.Table;
 import io.byssus.views.pipeline.UsedColumns;
 import io.byssus.views.pipeline.ViewLayout;
 import io.byssus.views.spec.ViewSpec;
 import io.byssus.views.spec.ViewTable;
-import java.util.List;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Chooses the atomicity of a generation whose definition sets none. */
-record DefaultAtomicity(ViewSpec spec, SourceDatabases databases) {
-  /** The layout of the served generation, if a rebuild must keep its atomicity. */
-  static Optional<ViewLayout> predecessor(ViewNames names, ReplayerContext context) {
+/** Chooses a new generation's atomicity if its definition sets none, and whether it has marks. */
+record DefaultAtomicity(RunnableGeneration generation, Topics topics, ReplayerContext context) {
+  /** The generation that a rebuild replaces. */
+  private record Served(ViewSpec spec, ViewLayout layout) {
+    /** Whether it applies transactions, but reads results as they arrive, as format 4 did. */
+    boolean ignoresMarks() {
+      return spec.withDefault(layout.atomicity()).isTransactional()
+          && spec.tables().anyMatch(ViewTable::isDerived)
+          && !layout.marks();
+    }
+  }
+
+  /** Adds the choice to a layout. {@code tables} lacks those of a database that did not respond. */
+  ViewLayout choose(ViewLayout layout, Map<ViewTable, Table> tables, int format) {
+    Optional<Served> served =
+        served().filter(old -> old.spec.atomicity().equals(spec().atomicity()));
+    boolean marks = generation.typed() && served.filter(Served::ignoresMarks).isEmpty();
+    ViewLayout chosen = layout;
+    if (spec().atomicity().isEmpty()) {
+      chosen =
+          served
+              .map(old -> layout.with(old.layout.atomicity(), old.layout.rowReason()))
+              .orElseGet(() -> byInputs(layout, tables, format));
+    }
+    return marks && spec().withDefault(chosen.atomicity()).isTransactional()
+        ? chosen.withMarks()
+        : chosen;
+  }
+
+  private ViewSpec spec() {
+    return (ViewSpec) generation.spec();
+  }
+
+  private Optional<Served> served() {
+    ViewNames names = ViewInputs.names(generation, context);
     return context
         .client()
         .definitions()
         .get(ViewSpec.NAME, names.view())
         .serving()
-        .flatMap(
+        .map(
             served -> {
               ViewSpec old = Definitions.readStored(served.yaml(), ViewSpec.KIND);
               var layouts =
                   new LayoutStore(
                       context, new ViewNames(names.cluster(), names.view(), served.number()));
               try {
-                return old.atomicity().isPresent()
-                    ? Optional.empty()
-                    : Optional.of(layouts.read().orElse(ViewLayout.plain(old)));
+                return new Served(old, layouts.read().orElse(ViewLayout.plain(old)));
               } catch (NamespaceNotFoundException deleted) {
-                return Optional.of(ViewLayout.plain(old));
+                return new Served(old, ViewLayout.plain(old));
               }
             });
   }
 
-  /** Adds the choice to a layout. {@code tables} lacks those of a database that did not respond. */
-  ViewLayout choose(
-      ViewLayout layout,
-      Map<ViewTable, Table> tables,
-      Optional<ViewLayout> predecessor,
-      int format) {
-    List<ViewTable> captured =
-        spec.tables()
-            .filter(table -> !table.isDerived() && databases.hasCommits(table.source()))
-            .toList();
-    if (spec.atomicity().isPresent() || captured.isEmpty()) {
-      return layout;
+  /** One input with commits suffices for {@code transaction}, unless one can hold the view. */
+  private ViewLayout byInputs(ViewLayout layout, Map<ViewTable, Table> tables, int format) {
+    var used = new UsedColumns(spec(), layout);
+    ViewLayout chosen = layout;
+    for (DefinitionName from : spec().tables().map(ViewTable::input).distinct().toList()) {
+      if (TableInput.isDerived(from) && !generation.typed()) {
+        continue;
+      }
+      Map<TableName, ColumnUse> uses = new HashMap<>();
+      Map<TableName, Table> definitions = new HashMap<>();
+      for (ViewTable table : spec().tables().filter(one -> one.input().equals(from)).toList()) {
+        uses.put(
+            table.name(), format < Formats.LOGGED_ROWS ? ColumnUse.WHOLE_ROWS : used.of(table));
+        Optional.ofNullable(tables.get(table)).ifPresent(one -> definitions.put(table.name(), one));
+      }
+      CutInput input =
+          new CutInputs(topics, context).resolve(from, generation.inputs().get(from), uses);
+      if (!input.sources().isEmpty()) {
+        Optional<Weakness> objection = input.objection(definitions);
+        if (objection.isPresent()) {
+          return layout.with(Atomicity.ROW, objection.get().toString());
+        }
+        chosen = layout.with(Atomicity.TRANSACTION, "");
+      }
     }
-    if (predecessor.isPresent()) {
-      return layout.with(predecessor.get().atomicity(), predecessor.get().rowReason());
-    }
-    var used = new UsedColumns(spec, layout);
-    return captured.stream()
-        .flatMap(
-            table ->
-                (tables.containsKey(table)
-                        ? tables
-                            .get(table)
-                            .rereadCause(
-                                column ->
-                                    format < Formats.LOGGED_ROWS || used.of(table).includes(column))
-                        : Optional.of("could not be checked"))
-                    .map(cause -> table.table() + " " + cause).stream())
-        .findFirst()
-        .map(reason -> layout.with(Atomicity.ROW, reason))
-        .orElse(layout.with(Atomicity.TRANSACTION, ""));
+    return chosen;
   }
 }

@@ -21,6 +21,7 @@ import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -137,22 +138,41 @@ final class DocumentWriter implements AutoCloseable {
     filterFailure.save();
     Map<TopicPartition, Map<RowKey, Optional<byte[]>>> changed = notified.byPartition(built);
     changed.replaceAll((partition, some) -> emitted.get(partition).changed(some));
-    producer.beginTransaction();
-    changed.forEach(this::send);
-    try {
-      // Also without progress: a worker that was replaced cannot commit even this.
-      backup.sendOffsets(producer, notified.offsetsAfter(built.keySet()), group);
-    } catch (CommitFailedException e) {
-      producer.abortTransaction();
-      throw e;
-    }
-    producer.commitTransaction();
+    inTransaction(
+        () -> {
+          changed.forEach(this::send);
+          // Also without progress: a worker that was replaced cannot commit even this.
+          backup.sendOffsets(producer, notified.offsetsAfter(built.keySet()), group);
+        });
     notified.done(built.keySet());
     changed.forEach(
         (partition, some) -> {
           emitted.get(partition).remember(some);
           written.add(some.size());
         });
+  }
+
+  /** Writes another record, which the group rejects like the documents of a replaced member. */
+  synchronized void commit(
+      ProducerRecord<byte[], byte[]> record,
+      Map<TopicPartition, OffsetAndMetadata> offsets,
+      ConsumerGroupMetadata group) {
+    inTransaction(
+        () -> {
+          var unused = producer.send(record);
+          producer.sendOffsetsToTransaction(offsets, group);
+        });
+  }
+
+  private void inTransaction(Runnable writes) {
+    producer.beginTransaction();
+    try {
+      writes.run();
+    } catch (CommitFailedException e) {
+      producer.abortTransaction();
+      throw e;
+    }
+    producer.commitTransaction();
   }
 
   private void send(TopicPartition from, Map<RowKey, Optional<byte[]>> documents) {

@@ -2,13 +2,16 @@ package io.byssus.views.run;
 
 import com.google.common.base.Throwables;
 import io.byssus.client.ByssusClientException;
+import io.byssus.definitions.family.NextWork;
+import io.byssus.definitions.family.WorkTopics;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.Topics;
 import io.byssus.sinks.GroupMember;
 import io.byssus.sinks.SinkFeed;
-import io.byssus.tables.Cut;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.ViewNames;
+import io.byssus.tables.cuts.CutTarget;
 import io.byssus.views.pipeline.CachingRowStore;
 import io.byssus.views.pipeline.DocumentBuilder;
 import java.time.Duration;
@@ -17,13 +20,13 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
@@ -39,13 +42,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs a view with {@code atomicity: transaction}. One member of the group, the <em>owner</em>, has
- * all partitions. In each <em>epoch</em> it commits a target cut for each source, indexes exactly
- * the rows before these, and only then computes documents. See decision 0079. Owns one thread.
+ * all partitions. In each <em>epoch</em> it commits a target cut for its inputs, indexes exactly
+ * the rows before it, and only then computes documents. See decision 0079. Owns one thread.
  */
 final class EpochLoop implements ViewWorker {
   private static final Logger log = LoggerFactory.getLogger(EpochLoop.class);
   private static final Duration IDLE_POLL = Duration.ofMillis(500);
   private static final Duration INDEXING_POLL = Duration.ofMillis(5);
+  private static final long REFRESH_NANOS = Duration.ofSeconds(2).toNanos();
 
   /** A resumed partition is fetched only after the broker has answered the current fetch. */
   private static final int FETCH_WAIT_MILLIS = 100;
@@ -61,12 +65,17 @@ final class EpochLoop implements ViewWorker {
 
   private final KafkaClients kafka;
   private final ViewNames names;
-  private final List<EpochSource> sources;
+  private final EpochInputs inputs;
+  private final Optional<MarkWriter> marks;
+  private final List<TopicPartition> inputMarks;
   private final Parts parts;
   private final GroupMember member;
   private final ServiceLoop loop;
   private volatile boolean leads;
   private volatile List<String> heldBy = List.of();
+
+  /** While the view's last mark is current: how far the marks of its inputs have been read. */
+  private volatile Optional<Map<TopicPartition, Long>> settledAt = Optional.empty();
 
   /** The collaborators. {@code threads} runs the builders concurrently. */
   record Parts(
@@ -77,10 +86,17 @@ final class EpochLoop implements ViewWorker {
       Supplier<DocumentWriter> writers,
       ExecutorService threads) {}
 
-  EpochLoop(KafkaClients kafka, ViewNames names, List<EpochSource> sources, Parts parts) {
+  EpochLoop(
+      KafkaClients kafka,
+      ViewNames names,
+      EpochInputs inputs,
+      Optional<MarkWriter> marks,
+      Parts parts) {
     this.kafka = kafka;
     this.names = names;
-    this.sources = List.copyOf(sources);
+    this.inputs = inputs;
+    this.marks = marks;
+    inputMarks = inputs.queue().marks();
     this.parts = parts;
     member =
         new GroupMember(kafka, names.workers(), names.workers(), OwnerAssignor.class)
@@ -113,6 +129,21 @@ final class EpochLoop implements ViewWorker {
     return heldBy;
   }
 
+  /** A mark of an input is work even if no result has changed, because it has new roots. */
+  @Override
+  public void addTo(WorkTopics work) {
+    inputMarks.forEach(partition -> work.watch(partition.topic()));
+  }
+
+  @Override
+  public NextWork nextWork(Topics topics) {
+    if (marks.isEmpty() || !leads) {
+      return NextWork.elsewhereIf(marks.isPresent());
+    }
+    Map<TopicPartition, Long> ends = inputMarks.isEmpty() ? Map.of() : topics.ends(inputMarks);
+    return NextWork.nowIf(!settledAt.equals(Optional.of(ends)));
+  }
+
   @Override
   public void close() {
     loop.close();
@@ -124,7 +155,7 @@ final class EpochLoop implements ViewWorker {
         Consumer<byte[], byte[]> consumer = member.open();
         DocumentWriter documents = parts.writers.get()) {
       documents.connect();
-      sources.forEach(source -> source.feed.attach(consumer, producer::send));
+      inputs.feeds().forEach(feed -> feed.attach(consumer, producer::send));
       var session = new Session(consumer, producer, documents);
       while (loop.isOpen()) {
         session.step();
@@ -163,23 +194,27 @@ final class EpochLoop implements ViewWorker {
 
     void step() throws InterruptedException, ExecutionException {
       if (consumer.subscription().isEmpty() && !subscribe()) {
-        reportHolds();
         loop.pause(IDLE_POLL);
         return;
       }
       poll();
       try {
+        if (leads) {
+          inputs.request(producer);
+        }
         boolean due =
             System.nanoTime() - refreshAt >= 0
-                || sources.stream().anyMatch(source -> source.feed.mayBeReady());
+                || inputs.feeds().stream().anyMatch(SinkFeed::mayBeReady);
         if (due) {
           refresh();
         }
-        if (leads && (!sources.stream().allMatch(EpochSource::hasTarget) || finishEpoch())) {
-          startEpoch(due);
+        boolean ended = leads && inputs.queue().hasTarget() && finishEpoch() && mark();
+        if (ended || (leads && !inputs.queue().hasTarget())) {
+          startEpoch();
         } else if (leads && due) {
-          commit(true);
+          commit(Map.of());
         }
+        updateSettled();
         if (!computing && System.nanoTime() - startedAt > RECOVERED_NANOS) {
           loop.succeeded();
         }
@@ -194,12 +229,12 @@ final class EpochLoop implements ViewWorker {
     /** Joins the group once all topics exist, so that all members subscribe to the same ones. */
     private boolean subscribe() {
       Set<String> existing = consumer.listTopics(SinkFeed.KAFKA_TIMEOUT).keySet();
-      sources.forEach(source -> source.request(producer, existing::contains));
-      List<String> topics =
-          Stream.concat(
-                  Stream.of(names.notifications()), sources.stream().flatMap(EpochSource::topics))
-              .toList();
+      inputs.requestTopics(producer, existing);
+      List<String> topics = new ArrayList<>(inputs.topics().toList());
+      topics.add(names.notifications());
+      marks.ifPresent(writer -> topics.add(writer.topic()));
       if (!existing.containsAll(topics)) {
+        heldBy = inputs.missing(existing);
         return false;
       }
       consumer.subscribe(topics, this);
@@ -212,32 +247,24 @@ final class EpochLoop implements ViewWorker {
       } else {
         consumer.resume(documents.partitions());
       }
+      Duration idle = isMarkAwaited() ? MarkWriter.PAGER_POLL : IDLE_POLL;
       Duration timeout =
-          sources.stream()
-              .map(
-                  source ->
-                      source.feed.isWorking()
-                          ? source.feed.workingPoll(INDEXING_POLL)
-                          : source.feed.idlePoll(IDLE_POLL))
+          inputs.feeds().stream()
+              .map(feed -> feed.isWorking() ? feed.workingPoll(INDEXING_POLL) : feed.idlePoll(idle))
               .min(Duration::compareTo)
-              .orElse(IDLE_POLL);
+              .orElse(idle);
       ConsumerRecords<byte[], byte[]> records = consumer.poll(computing ? Duration.ZERO : timeout);
       documents.take(records);
-      sources.forEach(source -> source.feed.openAssigned());
-      parts.indexer.together(
-          () -> {
-            for (EpochSource source : sources) {
-              source.take(records);
-              source.feed.advance();
-            }
-          });
+      marks.ifPresent(writer -> writer.take(records));
+      inputs.feeds().forEach(SinkFeed::openAssigned);
+      parts.indexer.together(() -> inputs.take(records));
     }
 
     /**
      * Computes some documents if the targets are reached, and returns whether the epoch has ended.
      */
     private boolean finishEpoch() throws InterruptedException, ExecutionException {
-      if (!sources.stream().allMatch(source -> source.feed.isAtLimits())) {
+      if (!inputs.isAtLimits()) {
         return false;
       }
       if (notified.isEmpty()) {
@@ -249,6 +276,7 @@ final class EpochLoop implements ViewWorker {
               .allMatch(end -> consumer.position(end.getKey()) >= end.getValue());
       if (documents.size() > 0 && (allRead || computing || documents.isFull())) {
         computing = true;
+        changing();
         compute();
         loop.succeeded();
       }
@@ -281,49 +309,65 @@ final class EpochLoop implements ViewWorker {
       }
     }
 
+    /** Writes a mark if one is due, and returns whether the next epoch may start. */
+    private boolean mark() {
+      if (documents.size() == 0) {
+        marks.ifPresent(writer -> writer.write(inputs.queue().current(), consumer, documents));
+      }
+      return !isMarkAwaited();
+    }
+
+    private boolean isMarkAwaited() {
+      return leads && marks.filter(MarkWriter::isAwaited).isPresent();
+    }
+
+    private void updateSettled() {
+      boolean current = marks.filter(writer -> !writer.isOutdated()).isPresent();
+      settledAt =
+          leads && current && inputs.queue().isIdle()
+              ? Optional.of(inputs.markPositions())
+              : Optional.empty();
+    }
+
+    /** Must precede the commit of the change's offsets, after which the view could sleep. */
+    private void changing() {
+      settledAt = Optional.empty();
+      marks.ifPresent(MarkWriter::changed);
+    }
+
     /**
      * The commit fails for a replaced owner, whose rows could otherwise pass its successor's cut.
      */
-    private void startEpoch(boolean announce) {
+    private void startEpoch() {
       notified.clear();
-      commit(announce || sources.stream().anyMatch(EpochSource::hasNews));
-      parts.indexer.together(() -> sources.forEach(EpochSource::advanceTarget));
+      Optional<CutTarget> next = inputs.next(marks.filter(MarkWriter::isRequested).isPresent());
+      next.ifPresent(any -> changing());
+      commit(next.map(CutTarget::resume).orElse(Map.of()));
+      parts.indexer.together(
+          () -> {
+            next.ifPresent(inputs::advanceTo);
+            inputs.advanceOthers();
+          });
     }
 
-    /** Commits the offsets of the indexed rows, whose notifications are in Kafka. */
-    private void commit(boolean announce) {
-      Map<TopicPartition, OffsetAndMetadata> all = new HashMap<>();
+    /** Also commits the offsets of the indexed rows, whose notifications are in Kafka. */
+    private void commit(Map<TopicPartition, OffsetAndMetadata> target) {
+      Map<TopicPartition, OffsetAndMetadata> all = new HashMap<>(target);
       Map<SinkFeed, Map<TopicPartition, OffsetAndMetadata>> indexed = new HashMap<>();
-      for (EpochSource source : sources) {
-        indexed.put(source.feed, source.feed.due(source.feed.partitions()));
-        all.putAll(announce ? source.announcement() : Map.of());
-      }
+      inputs.feeds().forEach(feed -> indexed.put(feed, feed.due(feed.partitions())));
       indexed.values().forEach(all::putAll);
       if (!all.isEmpty()) {
         consumer.commitSync(all);
       }
       indexed.forEach(SinkFeed::committed);
-      if (announce) {
-        sources.forEach(EpochSource::announced);
-      }
-    }
-
-    private void reportHolds() {
-      heldBy =
-          leads || consumer.subscription().isEmpty()
-              ? sources.stream().flatMap(source -> source.heldBy().stream()).toList()
-              : List.of();
     }
 
     private void refresh() {
-      reportHolds();
-      refreshAt = System.nanoTime() + Cut.REQUEST_INTERVAL.toNanos();
-      for (EpochSource source : sources) {
-        if (leads) {
-          source.request(producer, topic -> true);
-        }
+      heldBy = leads ? inputs.heldBy() : List.of();
+      refreshAt = System.nanoTime() + REFRESH_NANOS;
+      for (SinkFeed feed : inputs.feeds()) {
         try {
-          source.feed.refresh(source.feed.find());
+          feed.refresh(feed.find());
         } catch (TimeoutException e) {
           log.info("View {} will retry a Kafka request: {}", names.view(), e.toString());
         }
@@ -332,7 +376,9 @@ final class EpochLoop implements ViewWorker {
 
     @Override
     public void onPartitionsAssigned(Collection<TopicPartition> added) {
-      sources.forEach(source -> source.assign(consumer, added));
+      inputs.assign(consumer, added);
+      marks.ifPresent(writer -> writer.assign(consumer, added));
+      settledAt = Optional.empty();
       documents.assign(consumer, added);
       leads = documents.leads();
       refreshAt = System.nanoTime();
@@ -344,7 +390,7 @@ final class EpochLoop implements ViewWorker {
       parts.cache.disable();
       computing = false;
       notified.clear();
-      sources.forEach(source -> source.feed.drop(revoked));
+      inputs.feeds().forEach(feed -> feed.drop(revoked));
       documents.drop(revoked);
     }
   }

@@ -92,7 +92,6 @@ final class FirstLayout {
     layouts.propose(
         format < TableInput.FORMAT
             ? layout
-            : new DefaultAtomicity(spec, databases)
-                .choose(layout, tables, DefaultAtomicity.predecessor(names, context), format));
+            : new DefaultAtomicity(generation, topics, context).choose(layout, tables, format));
   }
 }

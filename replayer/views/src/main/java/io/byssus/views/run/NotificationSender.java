@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -38,6 +39,7 @@ final class NotificationSender implements Notifications, AutoCloseable {
   private final String pages;
   private final int partitions;
   private final AtomicLongArray ends;
+  private final AtomicLong sentPages = new AtomicLong();
 
   /**
    * @param partitions of either topic
@@ -59,6 +61,7 @@ final class NotificationSender implements Notifications, AutoCloseable {
       sent.add(send(notifications, document, DocumentRecords.key(document), NOTIFIED));
     }
     for (ReferencePage page : affected.pages()) {
+      sentPages.incrementAndGet();
       sent.add(send(pages, page.row(), key(page), PAGE));
     }
     await(sent);
@@ -97,6 +100,11 @@ final class NotificationSender implements Notifications, AutoCloseable {
   /** The offset after the last notification that this sender has written to a partition, or 0. */
   long end(TopicPartition partition) {
     return ends.get(partition.partition());
+  }
+
+  /** How many pages this sender has written. */
+  long pages() {
+    return sentPages.get();
   }
 
   private Future<RecordMetadata> send(String topic, RowKey row, byte[] key, byte[] value) {

@@ -5,14 +5,21 @@ import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.definitions.family.WorkTopics;
+import io.byssus.proto.definitions.v1.Guarantee;
 import io.byssus.replayer.OffsetBackup;
 import io.byssus.runtime.kafka.TopicSpec;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.sinks.ResultTopics;
+import io.byssus.tables.ColumnUse;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TopicClock.Stage;
 import io.byssus.tables.ViewNames;
+import io.byssus.tables.cuts.Atomicity;
+import io.byssus.tables.cuts.CutInput;
+import io.byssus.tables.cuts.CutInputs;
+import io.byssus.tables.cuts.Mark;
+import io.byssus.tables.cuts.Weakness;
 import io.byssus.views.pipeline.DocumentTemplate;
 import io.byssus.views.pipeline.UsedColumns;
 import io.byssus.views.pipeline.ViewLayout;
@@ -22,9 +29,12 @@ import io.byssus.views.spec.ViewSpec;
 import io.byssus.views.spec.ViewStages;
 import io.byssus.views.spec.ViewTable;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
@@ -99,6 +109,34 @@ record ViewInputs(ViewNames names, ViewSpec spec, ViewPlan plan, List<ViewSource
     return new UsedColumns(spec, plan.layout());
   }
 
+  /** Whether the generation writes marks, and stops at those of its inputs. */
+  boolean hasMarks() {
+    return plan.layout().marks();
+  }
+
+  /**
+   * Resolves the sources of a view with {@code atomicity: transaction}; none for another. Blocks.
+   */
+  Map<ViewSource, CutInput> cuts(Topics topics, ReplayerContext context) {
+    Map<ViewSource, CutInput> cuts = new LinkedHashMap<>();
+    for (ViewSource source : spec.isTransactional() ? sources : List.<ViewSource>of()) {
+      Map<TableName, ColumnUse> uses = columns().of(source);
+      cuts.put(
+          source,
+          source.isDerived() && (source.expires() || !hasMarks())
+              ? new CutInput(source.input(), source.indexedTopics(), uses, false, Set.of())
+              : new CutInputs(topics, context).resolve(source.input(), source.generation(), uses));
+    }
+    return cuts;
+  }
+
+  /** The status of the generation, given the result of {@link #cuts}. */
+  Guarantee guarantee(Collection<CutInput> cuts) {
+    return spec.isTransactional()
+        ? CutInputs.transactional(List.copyOf(cuts))
+        : CutInputs.guarantee(Atomicity.ROW, Weakness.parse(plan.layout().rowReason()));
+  }
+
   int partitions() {
     return spec.partitions();
   }
@@ -124,6 +162,9 @@ record ViewInputs(ViewNames names, ViewSpec spec, ViewPlan plan, List<ViewSource
    */
   List<TopicPartition> createTopics(Topics topics, boolean typed) {
     String documents = names.topics().topic(names.documents());
+    if (hasMarks()) {
+      topics.create(List.of(Mark.topic(names.topics())));
+    }
     List<TopicSpec> wanted = new ArrayList<>();
     wanted.add(OffsetBackup.topic(names.application()));
     if (spec.hasPages() || !typed) {

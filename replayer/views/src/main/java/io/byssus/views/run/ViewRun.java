@@ -8,6 +8,7 @@ import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.definitions.family.WorkTopics;
 import io.byssus.proto.definitions.v1.GenerationState;
+import io.byssus.proto.definitions.v1.Guarantee;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.definitions.v1.PartStatus.Role;
 import io.byssus.proto.internal.v1.GenerationReport;
@@ -172,6 +173,8 @@ public final class ViewRun implements GenerationRun {
     }
     GenerationReport.Builder report = GenerationReport.newBuilder();
     types.addTo(report);
+    report.setGuarantee(
+        tasks.map(running -> running.guarantee).orElse(Guarantee.getDefaultInstance()));
     tasks.ifPresent(
         running -> {
           report.addAllParts(running.parts()).addAllLoadedInputs(running.loadedInputs());

@@ -7,6 +7,7 @@ import io.byssus.clustermap.Threads;
 import io.byssus.definitions.family.NextWork;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.WorkTopics;
+import io.byssus.proto.definitions.v1.Guarantee;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.replayer.OffsetBackup;
 import io.byssus.runtime.kafka.Topics;
@@ -22,6 +23,7 @@ import io.byssus.tables.SourceWeights;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.TableName;
 import io.byssus.tables.ViewNames;
+import io.byssus.tables.cuts.CutInput;
 import io.byssus.views.pipeline.Affected;
 import io.byssus.views.pipeline.CachingRowStore;
 import io.byssus.views.pipeline.DocumentBuilder;
@@ -77,6 +79,7 @@ final class ViewTasks implements AutoCloseable {
   private final ViewPlan plan;
   private final BooleanSupplier building;
   private final NotificationSender sender;
+  final Guarantee guarantee;
 
   /** Closed from the last to the first. */
   private final Deque<AutoCloseable> parts = new ArrayDeque<>();
@@ -99,10 +102,8 @@ final class ViewTasks implements AutoCloseable {
       templates.add(inputs.template(context));
     }
     boolean transactional = inputs.spec().isTransactional();
-    List<ViewSource> withCommits =
-        inputs.sources().stream()
-            .filter(source -> !source.isDerived() && databases.hasCommits(source.name()))
-            .toList();
+    Map<ViewSource, CutInput> cuts = inputs.cuts(topics, context);
+    guarantee = inputs.guarantee(cuts.values());
     rows = context.client().namespace(names.rowNamespace());
     var filterFailure = new FilterFailureStore(rows, inputs.plan());
     ExecutorService threads = Threads.perTask("view-" + names.view());
@@ -128,7 +129,7 @@ final class ViewTasks implements AutoCloseable {
     int rounds = transactional ? 2 * AT_A_TIME : AT_A_TIME;
     IndexQueue indexer =
         new IndexQueue(new RowIndexer(plan, store, sender, PAGE_SIZE)::index, threads, rounds);
-    List<EpochSource> epochs = new ArrayList<>();
+    Map<CutInput, SinkFeed> limited = new LinkedHashMap<>();
     for (ViewSource source : inputs.sources()) {
       if (source.expires()) {
         TableInput table = TableInput.derived(source.input());
@@ -151,12 +152,7 @@ final class ViewTasks implements AutoCloseable {
       if (transactional) {
         var unblocked = new MigrationSweeps(target, source.topics(), sender.producer(), threads);
         indexers.put(source, limitedFeed(source, unblocked, context));
-        epochs.add(
-            new EpochSource(
-                source,
-                inputs.columns().of(source),
-                withCommits.contains(source),
-                indexers.get(source)));
+        limited.put(cuts.get(source), indexers.get(source));
       } else {
         indexers.put(source, startFeed(source, target, context));
       }
@@ -170,7 +166,9 @@ final class ViewTasks implements AutoCloseable {
         () -> new DocumentWriter(context.kafka(), names, backup, filterFailure, documents);
     if (transactional) {
       var shared = new EpochLoop.Parts(store, indexer, sender, builders, writers, threads);
-      workers.add(new EpochLoop(context.kafka(), names, epochs, shared));
+      var marks = new MarkWriter(inputs, topics, sender, building);
+      Optional<MarkWriter> used = Optional.of(marks).filter(any -> inputs.hasMarks());
+      workers.add(new EpochLoop(context.kafka(), names, new EpochInputs(limited), used, shared));
     } else {
       for (DocumentBuilder builder : builders) {
         workers.add(new DocumentLoop(context.kafka(), names, writers, builder, workers.size()));
@@ -272,12 +270,15 @@ final class ViewTasks implements AutoCloseable {
   }
 
   WorkTopics workTopics() {
-    return inputs.workTopics();
+    WorkTopics work = inputs.workTopics();
+    workers.forEach(worker -> worker.addTo(work));
+    return work;
   }
 
   NextWork nextWork(Topics topics) {
-    return copiers.values().stream()
-        .map(one -> one.nextWork(topics))
+    return Stream.concat(
+            copiers.values().stream().map(one -> one.nextWork(topics)),
+            workers.stream().map(one -> one.nextWork(topics)))
         .reduce(NextWork.NONE, NextWork::and);
   }
 

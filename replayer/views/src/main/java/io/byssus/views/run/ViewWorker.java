@@ -1,5 +1,8 @@
 package io.byssus.views.run;
 
+import io.byssus.definitions.family.NextWork;
+import io.byssus.definitions.family.WorkTopics;
+import io.byssus.runtime.kafka.Topics;
 import java.util.List;
 
 /** A member of a view's group of workers, which compute the documents. Thread-safe. */
@@ -15,6 +18,14 @@ interface ViewWorker extends AutoCloseable {
   /** What keeps documents at an earlier commit. */
   default List<String> heldBy() {
     return List.of();
+  }
+
+  /** Adds the topics that bring work although the view's stages do not include them. */
+  default void addTo(WorkTopics work) {}
+
+  /** The work that the committed offsets of the view's stages do not show. */
+  default NextWork nextWork(Topics topics) {
+    return NextWork.NONE;
   }
 
   @Override
