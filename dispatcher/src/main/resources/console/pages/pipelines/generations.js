@@ -55,6 +55,7 @@ export function Generations({ health, query, reload }) {
       cell: ({ inputs }) =>
         inputs.map((input) => `${input.kind} ${input.name}, generation ${input.generation}`).join('; ') || '–',
     },
+    { title: 'Atomicity', cell: ({ guarantee }) => (guarantee ? describeGuarantee(guarantee) : '–') },
     {
       title: '',
       class: 'number',
@@ -82,6 +83,12 @@ export function Generations({ health, query, reload }) {
               Applying a changed definition builds a new generation, and keeps this one for a rollback.
             <//><//>`
     }`;
+}
+
+/** @param {byssus.definitions.v1.Guarantee} guarantee */
+function describeGuarantee({ atomicity, weakenedBy, reason }) {
+  const link = atomicity === 'transaction' ? 'except that' : 'because';
+  return weakenedBy ? `${atomicity}, ${link} ${weakenedBy} ${reason}` : atomicity;
 }
 
 /** @param {{all: Generation[], from: Generation, to: Generation}} props */

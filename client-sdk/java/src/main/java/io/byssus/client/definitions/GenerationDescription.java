@@ -28,6 +28,8 @@ import java.util.Optional;
  *     recorded
  * @param freshness how current its results are. Empty in a listing, during the first build, for a
  *     kind without results, or if no replayer has reported it
+ * @param guarantee empty in a listing, for a change source, for results of events, before cluster
+ *     format 5, and until a replayer has reported it
  */
 public record GenerationDescription(
     int number,
@@ -43,7 +45,8 @@ public record GenerationDescription(
     Optional<String> failure,
     Optional<Types> types,
     Optional<Instant> firstServed,
-    Optional<Freshness> freshness) {
+    Optional<Freshness> freshness,
+    Optional<Guarantee> guarantee) {
   /**
    * The types with which a generation computes, as JSON objects. Both are empty until a replayer
    * has determined them, and for a definition that needs none.
@@ -108,6 +111,7 @@ public record GenerationDescription(
         frozen,
         author,
         failure,
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty());

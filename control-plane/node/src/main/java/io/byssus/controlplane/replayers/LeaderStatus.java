@@ -10,6 +10,8 @@ import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.DefinitionKey;
 import io.byssus.controlplane.state.GenerationPlanner;
 import io.byssus.controlplane.state.GenerationReports;
+import io.byssus.controlplane.state.Guarantees;
+import io.byssus.model.Formats;
 import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.proto.definitions.v1.GenerationProblem;
 import io.byssus.proto.definitions.v1.GenerationProblemKind;
@@ -78,6 +80,7 @@ final class LeaderStatus {
       ReplayerWork work) {
     var key = new DefinitionKey(definition.getKind(), definition.getName());
     StoredDefinition.Builder whole = definition.toBuilder();
+    var guarantees = new Guarantees(state.definitions(), reports);
     for (Generation.Builder generation : whole.getGenerationsBuilderList()) {
       Generation stored = generation.build();
       List<String> obstacles = GenerationPlanner.obstacles(state, key, stored, reports);
@@ -118,6 +121,10 @@ final class LeaderStatus {
       }
       if (stored.getState() != GenerationState.BUILDING) {
         work.freshness(stored.getNumber()).ifPresent(generation::setFreshness);
+      }
+      if (state.format() >= Formats.TYPES) {
+        // Replayers of earlier releases report no guarantee, as if they inherited it.
+        guarantees.of(stored.getNumber()).ifPresent(generation::setGuarantee);
       }
       addReports(generation, reports.status(key.kind(), stored.getNumber()));
     }

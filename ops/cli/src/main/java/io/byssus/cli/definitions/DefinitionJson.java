@@ -9,6 +9,7 @@ import io.byssus.client.definitions.DefinitionDescription;
 import io.byssus.client.definitions.Freshness;
 import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.client.definitions.GenerationInput;
+import io.byssus.client.definitions.Guarantee;
 import io.byssus.client.definitions.PartDescription;
 import io.byssus.expressions.JsonValues;
 import io.byssus.tables.types.StoredTypes;
@@ -63,6 +64,13 @@ final class DefinitionJson {
     freshness.heldBy().ifPresent(obstacle -> object.put("held_by", obstacle));
   }
 
+  private static void put(ObjectNode object, Guarantee guarantee) {
+    object.put("atomicity", guarantee.atomicity());
+    guarantee
+        .weakenedBy()
+        .ifPresent(input -> object.put("weakened_by", input).put("reason", guarantee.reason()));
+  }
+
   private static ObjectNode generation(GenerationDescription generation) {
     ObjectNode object = JsonNodeFactory.instance.objectNode();
     object.put("generation", generation.number());
@@ -74,6 +82,7 @@ final class DefinitionJson {
     generation.author().ifPresent(author -> object.put("author", author));
     generation.keptUntil().ifPresent(until -> object.put("kept_until", until.toString()));
     generation.freshness().ifPresent(known -> put(object.putObject("freshness"), known));
+    generation.guarantee().ifPresent(one -> put(object.putObject("guarantee"), one));
     ArrayNode inputs = object.putArray("inputs");
     generation.inputs().forEach(input -> inputs.add(input(input)));
     ObjectNode namespaces = object.putObject("namespaces");

@@ -85,7 +85,7 @@ public final class DescribeCommand extends ClientCommand {
     streams.out().println(found.kind() + " " + found.name());
     section("", links.lines());
     section("", generations(found));
-    section("", found.current().stream().flatMap(one -> partitions(found.kind(), one)).toList());
+    section("", found.current().stream().flatMap(one -> properties(found.kind(), one)).toList());
     section("", FrozenText.isFrozen(found) ? List.of(FrozenText.NOTICE) : List.of());
     section("", FrozenText.pauseNotice(found).stream().toList());
     section(
@@ -127,6 +127,12 @@ public final class DescribeCommand extends ClientCommand {
               .collect(Collectors.joining("; ")));
     }
     return table.lines();
+  }
+
+  private static Stream<String> properties(String kind, GenerationDescription generation) {
+    return Stream.concat(
+        partitions(kind, generation),
+        generation.guarantee().map(guarantee -> "atomicity: " + guarantee).stream());
   }
 
   private static Stream<String> partitions(String kind, GenerationDescription generation) {

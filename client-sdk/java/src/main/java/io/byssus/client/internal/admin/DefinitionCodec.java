@@ -7,6 +7,7 @@ import io.byssus.client.definitions.Freshness;
 import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.client.definitions.GenerationInput;
 import io.byssus.client.definitions.GenerationState;
+import io.byssus.client.definitions.Guarantee;
 import io.byssus.client.definitions.PartDescription;
 import io.byssus.clustermap.health.ReleasedParts;
 import io.byssus.proto.definitions.v1.Definition;
@@ -109,7 +110,15 @@ public final class DefinitionCodec {
             .map(Instant::ofEpochMilli),
         Optional.of(generation.getFreshness())
             .filter(any -> generation.hasFreshness())
-            .map(DefinitionCodec::freshness));
+            .map(DefinitionCodec::freshness),
+        Optional.of(generation.getGuarantee())
+            .filter(any -> generation.hasGuarantee())
+            .map(
+                one ->
+                    new Guarantee(
+                        one.getAtomicity(),
+                        Optional.of(one.getWeakenedBy()).filter(input -> !input.isEmpty()),
+                        one.getReason())));
   }
 
   private static Freshness freshness(io.byssus.proto.definitions.v1.Freshness freshness) {
