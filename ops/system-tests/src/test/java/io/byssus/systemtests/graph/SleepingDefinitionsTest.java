@@ -13,6 +13,7 @@ import io.byssus.client.definitions.PartDescription;
 import io.byssus.client.signals.Signal;
 import io.byssus.cluster.NodeRole;
 import io.byssus.mariadb.EmbeddedMariaDb;
+import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.systemtests.Retryable;
 import io.byssus.systemtests.TestCluster;
 import io.byssus.systemtests.Topics;
@@ -133,6 +134,8 @@ final class SleepingDefinitionsTest {
       aPausedSourceAgesItsChainAndNoEventTopic();
       aFailingReceiverAgesItsWebhook();
       aWebhookIsHandedOver(port);
+      var brokers = String.join(",", cluster.processes().addresses(NodeRole.KAFKA));
+      new Diamonds(client, database, new KafkaClients(brokers)).run();
       labelsMoveADefinitionWithoutARebuild();
       timersAndErasuresOutlastTheirReplayer();
     } finally {
