@@ -1,6 +1,5 @@
 package io.byssus.views.run;
 
-import com.google.common.base.Throwables;
 import io.byssus.client.ByssusClientException;
 import io.byssus.definitions.family.NextWork;
 import io.byssus.definitions.family.WorkTopics;
@@ -9,7 +8,6 @@ import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.sinks.GroupMember;
 import io.byssus.sinks.SinkFeed;
-import io.byssus.tables.RowKey;
 import io.byssus.tables.ViewNames;
 import io.byssus.tables.cuts.CutTarget;
 import io.byssus.views.pipeline.CachingRowStore;
@@ -22,14 +20,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.Consumer;
-import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -57,8 +52,7 @@ final class EpochLoop implements ViewWorker {
   /** Each partition can hold this many records beyond its cut, whatever the budget. */
   private static final int POLL_RECORDS = 500;
 
-  /** Fewer documents do not justify another thread's reads and Kafka transaction. */
-  private static final int MIN_SHARE = 1_000;
+  private static final int MAX_POLLS_AHEAD = 8;
 
   /** Without documents to write, a consumer clears its predecessor's error after this time. */
   private static final long RECOVERED_NANOS = Duration.ofSeconds(20).toNanos();
@@ -173,15 +167,13 @@ final class EpochLoop implements ViewWorker {
     private final Producer<byte[], byte[]> producer;
     private final DocumentWriter documents;
 
-    /** The ends of the epoch's notifications, from when its rows are indexed until it ends. */
-    private final Map<TopicPartition, Long> notified = new HashMap<>();
-
-    /** Whether only some of the collected documents are written. */
-    private boolean computing;
-
+    private final EpochDocuments epoch;
     private final long startedAt = System.nanoTime();
 
     private long refreshAt = System.nanoTime();
+
+    /** Whether the epoch has computed documents. */
+    private boolean computed;
 
     Session(
         Consumer<byte[], byte[]> consumer,
@@ -190,6 +182,7 @@ final class EpochLoop implements ViewWorker {
       this.consumer = consumer;
       this.producer = producer;
       this.documents = documents;
+      epoch = new EpochDocuments(consumer, documents, parts);
     }
 
     void step() throws InterruptedException, ExecutionException {
@@ -197,7 +190,7 @@ final class EpochLoop implements ViewWorker {
         loop.pause(IDLE_POLL);
         return;
       }
-      poll();
+      poll(pollTimeout());
       try {
         if (leads) {
           inputs.request(producer);
@@ -209,13 +202,16 @@ final class EpochLoop implements ViewWorker {
           refresh();
         }
         boolean ended = leads && inputs.queue().hasTarget() && finishEpoch() && mark();
-        if (ended || (leads && !inputs.queue().hasTarget())) {
+        if (ended && computed) {
+          readAhead();
+        }
+        if (leads && (ended || !inputs.queue().hasTarget())) {
           startEpoch();
         } else if (leads && due) {
           commit(Map.of());
         }
         updateSettled();
-        if (!computing && System.nanoTime() - startedAt > RECOVERED_NANOS) {
+        if (!epoch.isComputing() && System.nanoTime() - startedAt > RECOVERED_NANOS) {
           loop.succeeded();
         }
       } catch (RebalanceInProgressException | CommitFailedException e) {
@@ -241,71 +237,54 @@ final class EpochLoop implements ViewWorker {
       return true;
     }
 
-    private void poll() {
-      if (computing || documents.isFull()) {
+    private Duration pollTimeout() {
+      if (leads && inputs.queue().hasTarget() && inputs.isAtLimits() && epoch.hasWork()) {
+        return Duration.ZERO;
+      }
+      Duration idle = isMarkAwaited() ? MarkWriter.PAGER_POLL : IDLE_POLL;
+      return inputs.feeds().stream()
+          .map(feed -> feed.isWorking() ? feed.workingPoll(INDEXING_POLL) : feed.idlePoll(idle))
+          .min(Duration::compareTo)
+          .orElse(idle);
+    }
+
+    /** Returns the number of records. */
+    private int poll(Duration timeout) {
+      if (epoch.isComputing() || documents.isFull()) {
         consumer.pause(documents.partitions());
       } else {
         consumer.resume(documents.partitions());
       }
-      Duration idle = isMarkAwaited() ? MarkWriter.PAGER_POLL : IDLE_POLL;
-      Duration timeout =
-          inputs.feeds().stream()
-              .map(feed -> feed.isWorking() ? feed.workingPoll(INDEXING_POLL) : feed.idlePoll(idle))
-              .min(Duration::compareTo)
-              .orElse(idle);
-      ConsumerRecords<byte[], byte[]> records = consumer.poll(computing ? Duration.ZERO : timeout);
+      ConsumerRecords<byte[], byte[]> records = consumer.poll(timeout);
       documents.take(records);
       marks.ifPresent(writer -> writer.take(records));
       inputs.feeds().forEach(SinkFeed::openAssigned);
       parts.indexer.together(() -> inputs.take(records));
+      return records.count();
     }
 
-    /**
-     * Computes some documents if the targets are reached, and returns whether the epoch has ended.
-     */
+    /** Computes some documents if the target is reached, and returns whether all are written. */
     private boolean finishEpoch() throws InterruptedException, ExecutionException {
       if (!inputs.isAtLimits()) {
         return false;
       }
-      if (notified.isEmpty()) {
-        parts.cache.enable();
-        documents.partitions().forEach(p -> notified.put(p, parts.sender.end(p)));
-      }
-      boolean allRead =
-          notified.entrySet().stream()
-              .allMatch(end -> consumer.position(end.getKey()) >= end.getValue());
-      if (documents.size() > 0 && (allRead || computing || documents.isFull())) {
-        computing = true;
+      if (epoch.hasWork()) {
         changing();
-        compute();
+        epoch.compute();
         loop.succeeded();
+        computed = true;
       }
-      computing &= documents.size() > 0;
-      return allRead && !computing;
+      return epoch.isFinished();
     }
 
-    /** Returns only when no builder is reading rows, also after a failure. */
-    private void compute() throws InterruptedException, ExecutionException {
-      List<RowKey> ids = documents.next(DocumentWriter.BATCH * parts.builders.size());
-      int shares = Math.max(1, Math.min(parts.builders.size(), ids.size() / MIN_SHARE));
-      ConsumerGroupMetadata group = consumer.groupMetadata();
-      List<Callable<Object>> tasks = new ArrayList<>();
-      for (int i = 0; i < shares; i++) {
-        DocumentBuilder builder = parts.builders.get(i);
-        List<RowKey> share = ids.subList(i * ids.size() / shares, (i + 1) * ids.size() / shares);
-        tasks.add(
-            () -> {
-              builder.build(share, part -> documents.commit(part, group));
-              return null;
-            });
-      }
-      for (Future<Object> task : parts.threads.invokeAll(tasks)) {
-        try {
-          task.get();
-        } catch (ExecutionException e) {
-          Throwables.throwIfUnchecked(e.getCause());
-          throw e;
-        }
+    /**
+     * Reads the rows and cuts that arrived while documents were computed. Otherwise they would miss
+     * the next epoch. The first poll returns only what an earlier fetch has found.
+     */
+    private void readAhead() {
+      boolean more = poll(Duration.ZERO) > 0;
+      for (int polls = 1; more && polls < MAX_POLLS_AHEAD; polls++) {
+        more = poll(INDEXING_POLL) == POLL_RECORDS;
       }
     }
 
@@ -339,7 +318,8 @@ final class EpochLoop implements ViewWorker {
      * The commit fails for a replaced owner, whose rows could otherwise pass its successor's cut.
      */
     private void startEpoch() {
-      notified.clear();
+      epoch.reset();
+      computed = false;
       Optional<CutTarget> next = inputs.next(marks.filter(MarkWriter::isRequested).isPresent());
       next.ifPresent(any -> changing());
       commit(next.map(CutTarget::resume).orElse(Map.of()));
@@ -388,8 +368,7 @@ final class EpochLoop implements ViewWorker {
     public void onPartitionsRevoked(Collection<TopicPartition> revoked) {
       leads = false;
       parts.cache.disable();
-      computing = false;
-      notified.clear();
+      epoch.reset();
       inputs.feeds().forEach(feed -> feed.drop(revoked));
       documents.drop(revoked);
     }
