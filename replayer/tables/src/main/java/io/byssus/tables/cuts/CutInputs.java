@@ -44,8 +44,9 @@ public record CutInputs(Topics topics, ReplayerContext context) {
   /** The topic of marks is created before that of the results, or never. */
   private void awaitTopic(DefinitionName from, String results) {
     try {
-      Await.present(START_TIMEOUT, POLL_INTERVAL, () -> topics.describe(results))
-          .orElseThrow(() -> new IllegalStateException("waiting for " + from + " to start"));
+      if (Await.present(START_TIMEOUT, POLL_INTERVAL, () -> topics.describe(results)).isEmpty()) {
+        throw new IllegalStateException("waiting for " + from + " to start");
+      }
     } catch (InterruptedException e) {
       throw new InterruptException(e);
     }
