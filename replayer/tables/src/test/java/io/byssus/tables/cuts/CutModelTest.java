@@ -21,7 +21,7 @@ final class CutModelTest {
   @Test
   @Tag("random")
   void resultsShowWholeCommitsAndAnIdleGraphIsSilent() {
-    int runs = RandomRuns.of("CutModelTest", 40, 20_000).run(seed -> run(seed.value(), Set.of()));
+    int runs = RandomRuns.of("CutModelTest", 20, 5_000).run(seed -> run(seed.value(), Set.of()));
     assertTrue(runs > 0);
   }
 

@@ -80,8 +80,10 @@ final class ModelSource {
         Arrays.stream(history.get(history.size() - 1)).map(long[]::clone).toArray(long[][]::new);
     for (int left = 1 + random.nextInt(3); left > 0; left--) {
       int table = random.nextInt(firstTable, endTable);
-      var change =
-          new Change(table, random.nextInt(ModelTable.KEYS), random.nextInt(1_000), left == 1);
+      int key = random.nextInt(ModelTable.KEYS);
+      // An update that changes no value changes only the roots of marks.
+      long value = random.nextInt(3) == 0 ? state[table][key] : random.nextInt(1_000);
+      var change = new Change(table, key, value, left == 1);
       state[table][change.key] = change.value;
       log.add(change);
     }
