@@ -49,7 +49,7 @@ final class Diamonds {
         table: shop.pots, partitions: 2,
         joins: [{name: priced, one: View/priced, by: id}, {name: rate, one: shop.rates, by: rate_id},
           {name: note, one: shop.notes, by: id}],
-        document: {rate: row.rate.n, note: "row.note == null ? 0 : row.note.n",
+        document: {rate: row.rate.n, note: row.note.n,
           error: row.priced.price - row.amount - row.rate.n}}}
       ---
       {apiVersion: byssus/v1, kind: View, metadata: {name: copies}, spec: {from: View/balances,
@@ -76,7 +76,7 @@ final class Diamonds {
             + " SELECT seq AS id, 1 AS rate_id, 0 AS amount FROM shop.seq_1_to_"
             + POTS);
     client.definitions().apply(DEFINITIONS);
-    await(() -> assertEquals(Set.of(document(0)), documents()));
+    await(() -> assertEquals(Set.of(document("null")), documents()));
     for (String name : NAMES) {
       await(() -> assertEquals("transaction", "" + serving(name).guarantee().orElse(null), name));
     }
@@ -103,7 +103,7 @@ final class Diamonds {
         seen.forEach(one -> assertTrue(one.startsWith("{\"error\":0,"), one));
       }
     }
-    await(() -> assertEquals(Set.of(document(0)), documents()));
+    await(() -> assertEquals(Set.of(document("null")), documents()));
   }
 
   private void aSleepingInputDoesNotHoldItsReaderAfterCaptureRestarts() {
@@ -113,7 +113,7 @@ final class Diamonds {
     client.definitions().resume("ChangeSource", "shop");
     Map<TopicPartition, Long> marks = markEnds("priced");
     database.execute("INSERT INTO shop.notes VALUES (1, 5)");
-    await(() -> assertEquals(Set.of(document(0), document(5)), documents()));
+    await(() -> assertEquals(Set.of(document("null"), document("5")), documents()));
     assertEquals(
         marks, markEnds("priced"), "an idle view has written a mark, or was asked for one");
   }
@@ -125,8 +125,8 @@ final class Diamonds {
     }
   }
 
-  private String document(int note) {
-    return "{\"error\":0,\"note\":%d,\"rate\":%d}".formatted(note, rate);
+  private String document(String note) {
+    return "{\"error\":0,\"note\":%s,\"rate\":%d}".formatted(note, rate);
   }
 
   private Set<String> documents() {
