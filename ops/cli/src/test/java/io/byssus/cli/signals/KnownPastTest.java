@@ -56,6 +56,7 @@ final class KnownPastTest {
             Optional.empty(),
             Optional.of(new GenerationDescription.Types("", "")).filter(any -> typed),
             Optional.of(Instant.ofEpochMilli(servedMs)),
+            Optional.empty(),
             Optional.empty()));
     return name;
   }

@@ -36,24 +36,34 @@ final class Diamonds {
 
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final int UPDATES = 5;
-  private static final List<String> NAMES = List.of("View priced", "View balances", "View copies");
+  private static final List<String> NAMES =
+      List.of(
+          "View priced", "Aggregate prices", "Aggregate amounts", "View balances", "View copies");
   private static final List<Key> KEYS =
       IntStream.range(0, POTS / 50).mapToObj(i -> Key.of("" + (1 + i * 50))).toList();
   private static final String DEFINITIONS =
       """
       {apiVersion: byssus/v1, kind: View, metadata: {name: priced}, spec: {from: shop,
         table: shop.pots, partitions: 2, joins: [{name: rate, one: shop.rates, by: rate_id}],
-        document: {price: row.amount + row.rate.n}}}
+        document: {price: row.amount + row.rate.n, rate_id: row.rate_id}}}
+      ---
+      {apiVersion: byssus/v1, kind: Aggregate, metadata: {name: prices}, spec: {from: View/priced,
+        by: row.rate_id, partitions: 2, values: [{name: n, compute: sum, of: row.price}]}}
+      ---
+      {apiVersion: byssus/v1, kind: Aggregate, metadata: {name: amounts}, spec: {from: shop,
+        table: shop.pots, by: row.id, partitions: 2, values: [{name: n, compute: sum, of: row.amount}]}}
       ---
       {apiVersion: byssus/v1, kind: View, metadata: {name: balances}, spec: {from: shop,
         table: shop.pots, partitions: 2,
         joins: [{name: priced, one: View/priced, by: id}, {name: rate, one: shop.rates, by: rate_id},
-          {name: note, one: shop.notes, by: id}],
+          {name: note, one: shop.notes, by: id}, {name: own, one: Aggregate/amounts, by: id},
+          {name: all, one: Aggregate/prices, by: rate_id}],
         document: {rate: row.rate.n, note: row.note.n,
-          error: row.priced.price - row.amount - row.rate.n}}}
+          balanced: "row.priced.price == row.amount + row.rate.n && row.own.n == row.amount
+            && row.all.n == %d * row.rate.n"}}}
       ---
       {apiVersion: byssus/v1, kind: View, metadata: {name: copies}, spec: {from: View/balances,
-        document: {error: row.error, note: row.note, rate: row.rate}}}
+        document: {balanced: row.balanced, note: row.note, rate: row.rate}}}
       """;
 
   private final ByssusClient client;
@@ -75,7 +85,7 @@ final class Diamonds {
         "CREATE TABLE shop.pots (id INT PRIMARY KEY, rate_id INT, amount INT)"
             + " SELECT seq AS id, 1 AS rate_id, 0 AS amount FROM shop.seq_1_to_"
             + POTS);
-    client.definitions().apply(DEFINITIONS);
+    client.definitions().apply(DEFINITIONS.formatted(POTS));
     await(() -> assertEquals(Set.of(document("null")), documents()));
     for (String name : NAMES) {
       await(() -> assertEquals("transaction", "" + serving(name).guarantee().orElse(null), name));
@@ -100,7 +110,7 @@ final class Diamonds {
         for (int read = 0; read < 10; read++) {
           seen.addAll(documents());
         }
-        seen.forEach(one -> assertTrue(one.startsWith("{\"error\":0,"), one));
+        seen.forEach(one -> assertTrue(one.startsWith("{\"balanced\":true,"), one));
       }
     }
     await(() -> assertEquals(Set.of(document("null")), documents()));
@@ -126,7 +136,7 @@ final class Diamonds {
   }
 
   private String document(String note) {
-    return "{\"error\":0,\"note\":%s,\"rate\":%d}".formatted(note, rate);
+    return "{\"balanced\":true,\"note\":%s,\"rate\":%d}".formatted(note, rate);
   }
 
   private Set<String> documents() {
