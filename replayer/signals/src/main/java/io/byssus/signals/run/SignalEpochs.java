@@ -71,7 +71,7 @@ final class SignalEpochs implements AutoCloseable {
   }
 
   void addTo(GenerationReport.Builder report, PartStatus.Builder part) {
-    guarantee.ifPresent(report::setGuarantee);
+    report.setGuarantee(guarantee.orElse(Guarantee.getDefaultInstance()));
     loop.map(OwnerLoop::obstacles).ifPresent(part::addAllWarnings);
   }
 

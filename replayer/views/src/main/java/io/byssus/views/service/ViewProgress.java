@@ -48,6 +48,7 @@ public final class ViewProgress {
 
   private final List<ViewSource> sources;
   private final ViewSpec spec;
+  private final boolean readsMarks;
   private final ControlPlaneClient controlPlane;
 
   ViewProgress(
@@ -58,6 +59,7 @@ public final class ViewProgress {
     var flow = ViewFlow.of(view, FlowContext.of(context, topics), expiring::expires);
     this.spec = flow.spec();
     this.sources = flow.sources();
+    this.readsMarks = flow.layout().marks();
   }
 
   /**
@@ -187,12 +189,13 @@ public final class ViewProgress {
   }
 
   private boolean hasCommits(ViewSource source) {
-    return !source.isDerived()
-        && ExpiringInputs.generation(controlPlane, source.input(), source.generation())
-            .map(Generation::getYaml)
-            .filter(
-                yaml -> Definitions.readStored(yaml, ChangeSourceSpec.KIND).origin().hasCommits())
-            .isPresent();
+    if (source.isDerived()) {
+      return readsMarks && !source.expires() && topics.describe(source.topics().cuts()).isPresent();
+    }
+    return ExpiringInputs.generation(controlPlane, source.input(), source.generation())
+        .map(Generation::getYaml)
+        .filter(yaml -> Definitions.readStored(yaml, ChangeSourceSpec.KIND).origin().hasCommits())
+        .isPresent();
   }
 
   List<ViewSource> sources() {
