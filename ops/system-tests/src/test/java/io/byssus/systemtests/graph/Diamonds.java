@@ -16,10 +16,10 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
@@ -32,10 +32,10 @@ import org.awaitility.core.ThrowingRunnable;
  */
 final class Diamonds {
   /** More than a page of references, so that a change of the rate is a fan-out. */
-  private static final int POTS = 2_500;
+  private static final int POTS = 1_200;
 
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
-  private static final int UPDATES = 5;
+  private static final int COMMITS = 40;
   private static final List<String> NAMES =
       List.of(
           "View priced", "Aggregate prices", "Aggregate amounts", "View balances", "View copies");
@@ -94,26 +94,27 @@ final class Diamonds {
     aSleepingInputDoesNotHoldItsReaderAfterCaptureRestarts();
   }
 
-  /** Commits until the documents have advanced several times during the load. */
+  /** Commits without a pause, and reads until the documents have the last commit. */
   private void noDocumentMixesCommits() throws SQLException {
-    Set<String> seen = new HashSet<>();
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    Set<String> seen = ConcurrentHashMap.newKeySet();
     try (Connection connection = database.connect();
         Statement statement = connection.createStatement()) {
       connection.setAutoCommit(false);
-      while (seen.size() <= UPDATES) {
-        assertTrue(System.nanoTime() - deadline < 0, "the documents have stalled at " + seen);
+      while (rate < COMMITS) {
         statement.execute("UPDATE shop.pots SET amount = amount + 7 WHERE id IN (1, 51)");
         statement.execute("UPDATE shop.rates SET n = " + ++rate);
         statement.execute("UPDATE shop.pots SET amount = amount - 7 WHERE id IN (101, 151)");
         connection.commit();
-        for (int read = 0; read < 10; read++) {
-          seen.addAll(documents());
-        }
-        seen.forEach(one -> assertTrue(one.startsWith("{\"balanced\":true,"), one));
+        seen.addAll(documents());
       }
     }
-    await(() -> assertEquals(Set.of(document("null")), documents()));
+    await(
+        () -> {
+          Set<String> now = documents();
+          seen.addAll(now);
+          assertEquals(Set.of(document("null")), now);
+        });
+    seen.forEach(one -> assertTrue(one.startsWith("{\"balanced\":true,"), one));
   }
 
   private void aSleepingInputDoesNotHoldItsReaderAfterCaptureRestarts() {

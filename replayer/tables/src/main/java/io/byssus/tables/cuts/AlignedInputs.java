@@ -192,7 +192,10 @@ final class AlignedInputs {
     return isBehind() || topics().anyMatch(unread);
   }
 
-  /** The requests to the source, and to those views whose marks are awaited. */
+  /**
+   * The requests to the source, and to those views whose marks are awaited. A request to a view
+   * wakes its readers, so a new owner must not send one merely because it has no target yet.
+   */
   List<ProducerRecord<byte[], byte[]>> requests(Predicate<String> unread, Predicate<String> isDue) {
     List<ProducerRecord<byte[], byte[]>> requests = new ArrayList<>();
     if (source.isPresent() && isDue.test(source.get().probes()) && hasRoots()) {
@@ -202,11 +205,20 @@ final class AlignedInputs {
       Set<String> results = marks.input.uses().keySet();
       if (Trait.DOCUMENTS.holdsFor(marks.input.from())
           && isDue.test(marks.input.topics().cuts())
-          && (lags(marks) || marks.isAheadOf(current) || results.stream().anyMatch(unread))) {
+          && (isAwaited(marks, unread))) {
         requests.add(Cut.request(marks.input.topics().cuts(), results));
       }
     }
     return requests;
+  }
+
+  private boolean isAwaited(InputMarks marks, Predicate<String> unread) {
+    if (!hasTarget()) {
+      return marks.hasNone() || (!cuts.isEmpty() && lags(marks));
+    }
+    return lags(marks)
+        || marks.isAheadOf(current)
+        || marks.input.uses().keySet().stream().anyMatch(unread);
   }
 
   private boolean lags(InputMarks marks) {

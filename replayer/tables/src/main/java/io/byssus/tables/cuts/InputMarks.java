@@ -19,7 +19,9 @@ final class InputMarks {
   private final NavigableMap<Long, CutTarget> marks = new TreeMap<>();
 
   private long position;
-  private long start;
+
+  /** See {@link #startAtLastBefore}; negative if reading starts at a committed mark. */
+  private long start = -1;
 
   InputMarks(CutInput input) {
     this.input = input;
@@ -53,6 +55,11 @@ final class InputMarks {
       marks.put(number, added);
       CutNumbers.thin(marks);
     }
+  }
+
+  /** Whether it is certain that the input has not yet written a mark. */
+  boolean hasNone() {
+    return start >= 0 && position >= start && marks.isEmpty();
   }
 
   /** The marks by number. */

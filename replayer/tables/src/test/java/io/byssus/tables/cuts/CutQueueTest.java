@@ -113,6 +113,11 @@ final class CutQueueTest {
   }
 
   @Test
+  void aNewOwnerDoesNotAskAViewForMarksThatItHasNotReadYet() {
+    assertEquals(List.of(), requests(graph.diamond, true));
+  }
+
+  @Test
   void inputsWithoutCutsOrWithSeveralSourcesWeakenTheGuarantee() {
     CutInput shop = ModelSiblings.CAPTURED;
     var sources = Set.of(ModelSiblings.SOURCE, ChangeTopics.of("test", "crm", 2));
