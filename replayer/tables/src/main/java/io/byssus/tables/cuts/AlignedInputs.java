@@ -205,7 +205,7 @@ final class AlignedInputs {
       Set<String> results = marks.input.uses().keySet();
       if (Trait.DOCUMENTS.holdsFor(marks.input.from())
           && isDue.test(marks.input.topics().cuts())
-          && (isAwaited(marks, unread))) {
+          && isAwaited(marks, unread)) {
         requests.add(Cut.request(marks.input.topics().cuts(), results));
       }
     }
