@@ -15,7 +15,7 @@ import java.util.List;
  */
 public final class WalletChain {
   /** The name of the table. */
-  public static final String TABLE = "entries";
+  public static final String TABLE = "bookings";
 
   private static final int ENTRIES = 10_000;
   private static final int MAX_KEYS = 1_000;
@@ -23,7 +23,7 @@ public final class WalletChain {
   private static final String AGGREGATE =
       """
       {apiVersion: byssus/v1, kind: Aggregate, metadata: {name: balances}, spec: {partitions: 4,
-        from: bench, table: bench.entries, by: "row.wallet == null ? row.id : row.wallet",
+        from: bench, table: bench.bookings, by: "row.wallet == null ? row.id : row.wallet",
         values: [{name: total, compute: sum, of: row.amount}]}}
       """;
   private static final String SEGMENT =
@@ -49,9 +49,9 @@ public final class WalletChain {
   WalletChain(ReplayerCluster cluster, CapturedDatabase database) throws Exception {
     this.client = cluster.client();
     this.database = database;
-    execute("CREATE TABLE bench.entries (id INT PRIMARY KEY, wallet INT, amount INT DEFAULT 1)");
+    execute("CREATE TABLE bench.bookings (id INT PRIMARY KEY, wallet INT, amount INT DEFAULT 1)");
     execute(
-        "INSERT INTO bench.entries SELECT seq, CEIL(seq / 10), 1 FROM bench.seq_0_to_" + ENTRIES);
+        "INSERT INTO bench.bookings SELECT seq, CEIL(seq / 10), 1 FROM bench.seq_0_to_" + ENTRIES);
     client.definitions().apply(CapturingCluster.source(cluster, database));
     cluster.serve("Aggregate", "balances", 1, AGGREGATE);
     cluster.serve("Segment", "overdrawn", 1, SEGMENT);
@@ -61,7 +61,7 @@ public final class WalletChain {
   /** Commits a change with which wallet 0 enters or leaves the segment. */
   public void commit() throws SQLException {
     total = -total;
-    execute("UPDATE bench.entries SET amount = %d WHERE id = 0".formatted(total));
+    execute("UPDATE bench.bookings SET amount = %d WHERE id = 0".formatted(total));
   }
 
   /** Reads that wallet's document with {@code After.now()}, and returns how long that took. */
@@ -84,7 +84,7 @@ public final class WalletChain {
   /** Updates entries of the other wallets in one transaction. For one thread at a time. */
   public void change(int rows) throws SQLException {
     execute(
-        "UPDATE bench.entries SET amount = amount + 1 WHERE id > %d AND id <= %d"
+        "UPDATE bench.bookings SET amount = amount + 1 WHERE id > %d AND id <= %d"
             .formatted(nextLoaded, nextLoaded + rows));
     nextLoaded = (nextLoaded + rows) % ENTRIES;
   }
