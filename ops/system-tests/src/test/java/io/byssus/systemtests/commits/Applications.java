@@ -4,7 +4,6 @@ import io.byssus.client.ByssusClient;
 import io.byssus.client.Key;
 import io.byssus.clustermap.Threads;
 import io.byssus.systemtests.Retryable;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutorCompletionService;
@@ -14,7 +13,7 @@ import org.awaitility.Awaitility;
 /** Runs the applications of a test concurrently. */
 final class Applications {
   interface Application {
-    void run(int number) throws SQLException;
+    void run(int number) throws Exception;
   }
 
   private Applications() {}

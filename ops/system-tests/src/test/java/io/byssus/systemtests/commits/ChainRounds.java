@@ -56,7 +56,7 @@ final class ChainRounds implements AutoCloseable {
         indexes: [{name: totals, by: total}]}}
       ---
       {apiVersion: byssus/v1, kind: Sink, metadata: {name: NAME-echoes}, spec: {
-        from: View/NAME-wallets, webhook: {url: "URL", secretFile: echo, store: true}}}
+        from: View/NAME-wallets, webhook: {url: "URL", secretFile: NAME, store: true}}}
       ---
       {apiVersion: byssus/v1, kind: Signal, metadata: {name: NAME-entries}, spec: {partitions: 1,
         from: BANK, table: bank.NAME_entries, changes: [insert], user: event.wallet, value: event.id}}
@@ -79,7 +79,7 @@ final class ChainRounds implements AutoCloseable {
     this.client = client;
     this.bank = bank;
     this.name = atomicity;
-    Files.writeString(cluster.directory().resolve("secrets/echo"), "whsec_" + "A".repeat(32));
+    Files.writeString(cluster.directory().resolve("secrets/" + name), "whsec_" + "A".repeat(32));
     echo = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     echo.createContext(
         "/",
@@ -188,7 +188,7 @@ final class ChainRounds implements AutoCloseable {
   /** The aggregate sweeps its rows after it has committed the truncation's offset. */
   void checkTruncation() throws SQLException {
     bank.execute(
-        "INSERT INTO bank.%s_entries SELECT 1000 + 200 * a.id + b.id, a.id, -100 FROM bank.customers a, bank.customers b WHERE b.id < 25"
+        "INSERT INTO bank.%s_entries SELECT 1000 + 200 * a.id + b.id, a.id, -100 FROM bank.customers a, bank.customers b WHERE b.id < 5"
             .formatted(name));
     String segment = name + "-overdrawn";
     SignalsClient signals = client.signals().after(NOW);

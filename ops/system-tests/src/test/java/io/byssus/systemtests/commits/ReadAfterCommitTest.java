@@ -66,7 +66,8 @@ final class ReadAfterCommitTest {
           assertEquals(List.of(), List.copyOf(load.stale));
           load.run(seed, 10, false, () -> true);
           assertFalse(load.stale.isEmpty(), "reads without the wait must fail the same check");
-          checkChain(cluster, client, banks.get(0), "row");
+          List<String> modes = List.of("row", "transaction");
+          Applications.run(2, i -> checkChain(cluster, client, banks.get(0), modes.get(i)));
           Applications.run(banks.size(), i -> checkRowsThatAreReadAgain(client, banks.get(i)));
           checkSwitch(client, banks.get(2));
           checkDefaults(client, banks);
