@@ -206,8 +206,8 @@ public final class ByssusClient implements AutoCloseable {
   }
 
   /**
-   * Waits until a view or a mirror includes commits of its databases, and then reads it. If a
-   * rebuild or a rollback switches the namespace meanwhile, the wait and the read are repeated.
+   * Waits until a derived result includes commits of its databases, and then reads it. If a rebuild
+   * or a rollback switches the namespace meanwhile, the wait and the read are repeated.
    *
    * @param read must read the namespace before it returns, with the linearizable options that it
    *     receives

@@ -12,6 +12,7 @@ import io.byssus.tables.TableRecordReader;
  * @param row identifies the row, also if a migration renames its key columns or changes their type
  * @param snapshot whether a first load, or a snapshot after a schema change, read the row
  * @param body a JSON object; empty for a deletion, and the reason if the row cannot be sent
+ * @param retyped whether a handover has replaced the type that the tracker gave it
  */
 public record Change(
     ByteString key,
@@ -21,7 +22,8 @@ public record Change(
     ByteString body,
     long offset,
     long timeMs,
-    Position position) {
+    Position position,
+    boolean retyped) {
   /**
    * Orders the changes of a row across generations. Each number is 0 if it is unknown.
    *
@@ -47,16 +49,17 @@ public record Change(
   /** A change of the row with this Kafka key. */
   public Change(
       ByteString key, Type type, boolean snapshot, ByteString body, long offset, long timeMs) {
-    this(key, rowOf(key), type, snapshot, body, offset, timeMs, Position.UNKNOWN);
+    this(key, rowOf(key), type, snapshot, body, offset, timeMs, Position.UNKNOWN, false);
   }
 
   Change as(Type other) {
-    return new Change(key, row, other, snapshot, body, offset, timeMs, position);
+    return new Change(
+        key, row, other, snapshot, body, offset, timeMs, position, retyped || other != type);
   }
 
   /** This change with a position. */
   public Change at(Position known) {
-    return new Change(key, row, type, snapshot, body, offset, timeMs, known);
+    return new Change(key, row, type, snapshot, body, offset, timeMs, known, retyped);
   }
 
   /** The {@link RowKey} of a Kafka key as text. An invalid key stands for itself. */

@@ -25,7 +25,8 @@ record Message(String id, ByteString payload) {
     payload.put("data", change.deleted() ? new JsonValues.Written("null") : json(change.body()));
     payload.put("sequence", delivery.sequence());
     String position = names.application(delivery.generation()) + " " + delivery.sequence();
-    return of(position, change.key(), payload);
+    // The replay of a dead letter has the same sequence, but the tracker's type.
+    return of(change.retyped() ? position + " retyped" : position, change.key(), payload);
   }
 
   /** The call of a storing sink. It depends only on the URL and the row, not on the generation. */

@@ -44,10 +44,11 @@ class DeliveryModelTest {
 
   /**
    * In the first two runs, the old generation stops before a row returns to its first-load state.
-   * In the third, a change arrives before the dead letter of the previous one is written.
+   * In the third, a change arrives before the dead letter of the previous one is written. In the
+   * others, a handover changes the type of a change that is then replayed.
    */
   @ParameterizedTest
-  @ValueSource(longs = {123_569, 169_285_190, 2_509_109_828L})
+  @ValueSource(longs = {123_569, 169_285_190, 2_509_109_828L, 7_137, 91_948})
   void rareSchedulesStayWithinTheDocumentedLimits(long seed) {
     assertDoesNotThrow(new NotifyingModel(seed, DeliveryRule.NONE)::run);
   }

@@ -330,7 +330,8 @@ final class NotifyingModel {
 
   private void receive(Map<Integer, Received> received, int key, Delivery delivery) {
     Change change = delivery.change();
-    String id = key + " " + delivery.generation() + " " + delivery.sequence();
+    String id =
+        key + " " + delivery.generation() + " " + delivery.sequence() + " " + change.retyped();
     assertEquals(payloads.computeIfAbsent(id, it -> change), change, "one id has two payloads");
     Received last = received.getOrDefault(key, new Received(-1, null, 0));
     if (delivery.sequence() == last.sequence()
