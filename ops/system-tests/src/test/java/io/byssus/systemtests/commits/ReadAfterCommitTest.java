@@ -17,18 +17,14 @@ import io.byssus.client.definitions.PartDescription;
 import io.byssus.client.views.SourceFreshness;
 import io.byssus.cluster.NodeRole;
 import io.byssus.clustermap.Threads;
-import io.byssus.runtime.Await;
-import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.systemtests.TestCluster;
 import io.byssus.testkit.Seed;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -326,28 +322,10 @@ final class ReadAfterCommitTest {
     assertEquals(List.of(), List.copyOf(whole.wrong));
   }
 
-  /** Alternately kills and pauses the replayers in turn, with some progress between two faults. */
   private List<String> disturb(TestCluster cluster, AtomicInteger progress, Size size)
       throws Exception {
-    List<String> replayers = new ArrayList<>(cluster.processes().nodes(NodeRole.REPLAYER));
-    Collections.shuffle(replayers, new Random(seed.value()));
-    List<String> faults = new ArrayList<>();
-    for (int i = 0; i < size.faults; i++) {
-      int next = progress.get() + size.progressBetweenFaults;
-      Awaitility.await().atMost(Duration.ofMinutes(10)).until(() -> progress.get() >= next);
-      String victim = replayers.get(i % replayers.size());
-      if (i % 2 == 0) {
-        cluster.processes().process(victim).kill();
-        cluster.processes().start(victim);
-      } else {
-        cluster.processes().process(victim).suspend();
-        // Longer than its groups' sessions, so that it continues as a zombie.
-        Await.pause(KafkaClients.MIN_FAILURE_TIMEOUT.multipliedBy(2));
-        cluster.processes().process(victim).resume();
-      }
-      faults.add((i % 2 == 0 ? "killed " : "paused ") + victim);
-    }
-    return faults;
+    return ReplayerFaults.run(
+        cluster, seed, size.faults, progress::get, size.progressBetweenFaults);
   }
 
   private static void run(int replayers, NodeRole[] embedded, Scenario scenario) throws Exception {
