@@ -9,12 +9,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
 
 /** Combines the guarantee that a generation reports with those of its inputs. Not thread-safe. */
 public final class Guarantees {
   private static final String ROW = "row";
 
   private final IntFunction<List<GenerationInput>> inputs;
+  private final IntPredicate sources;
   private final GenerationReports reports;
   private final Map<Integer, Optional<Guarantee>> known = new HashMap<>();
 
@@ -25,11 +27,19 @@ public final class Guarantees {
                 .generation(number)
                 .map(owned -> owned.generation().getInputsList())
                 .orElse(List.of()),
+        number ->
+            definitions
+                .generation(number)
+                .flatMap(owned -> definitions.get(owned.definition()))
+                .filter(stored -> ReleasedKinds.properties(stored).getCapturesTables())
+                .isPresent(),
         reports);
   }
 
-  Guarantees(IntFunction<List<GenerationInput>> inputs, GenerationReports reports) {
+  Guarantees(
+      IntFunction<List<GenerationInput>> inputs, IntPredicate sources, GenerationReports reports) {
     this.inputs = inputs;
+    this.sources = sources;
     this.reports = reports;
   }
 
@@ -82,7 +92,7 @@ public final class Guarantees {
   }
 
   private boolean isSource(GenerationInput input) {
-    return input.getKind().equals("ChangeSource");
+    return sources.test(input.getGeneration());
   }
 
   private static Guarantee rows(String input, String reason) {

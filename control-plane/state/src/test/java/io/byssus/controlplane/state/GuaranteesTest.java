@@ -29,7 +29,10 @@ final class GuaranteesTest {
   }
 
   private String text(GenerationInput of) {
-    return new Guarantees(inputs::get, new GenerationReports(Map.of("replayer", reports), true))
+    return new Guarantees(
+            inputs::get,
+            number -> number == shop.getGeneration(),
+            new GenerationReports(Map.of("replayer", reports), true))
         .of(of.getGeneration())
         .map(one -> String.join(" ", one.getAtomicity(), one.getWeakenedBy(), one.getReason()))
         .orElse("none")
