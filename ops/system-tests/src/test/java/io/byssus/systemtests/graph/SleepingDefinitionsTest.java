@@ -165,8 +165,7 @@ final class SleepingDefinitionsTest {
     database.execute("CREATE TABLE shop.later (id INT PRIMARY KEY, n INT) SELECT 1 AS id, 7 AS n");
     await(() -> assertEquals(7, stored("mirror-later")));
     awaitSleep();
-    // Each replayer keeps its own count through a sleep, and either can own the view after it
-    // wakes.
+    // Each replayer keeps its own count through a sleep, and either can own the view later.
     long records = parts("View pages").mapToLong(PartDescription::records).sum();
     assertTrue(records >= 2, "records: " + records);
     assertFalse(client.status().health().findings().toString().contains("RISK"));
