@@ -133,7 +133,7 @@ final class AlignedInputs {
 
   private void offer(CutTarget target) {
     CutTarget previous = candidates.isEmpty() ? current : candidates.lastEntry().getValue();
-    CutTarget raised = target.after(current);
+    CutTarget raised = target.after(previous);
     if (!raised.repeats(previous)) {
       candidates.put(target.number(), raised);
     }
