@@ -1,10 +1,10 @@
 package io.byssus.signals.epochs;
 
+import com.google.common.collect.Maps;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.epochs.EpochOwner.Rule;
 import io.byssus.tables.flow.DueTimes;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -89,9 +89,7 @@ final class EpochBarrier {
 
   private static Map<TopicPartition, Long> only(
       List<TopicPartition> partitions, Map<TopicPartition, Long> ends) {
-    Map<TopicPartition, Long> some = new HashMap<>();
-    partitions.forEach(partition -> some.put(partition, ends.get(partition)));
-    return some;
+    return Maps.toMap(partitions, ends::get);
   }
 
   private boolean hasPassed(Map<TopicPartition, Long> processed, Map<TopicPartition, Long> ends) {
