@@ -42,11 +42,6 @@ public record CutInput(
     return isDerived() ? from.table() : from.name();
   }
 
-  /** Returns this input for a reader that ignores its cuts. */
-  public CutInput withoutCuts() {
-    return new CutInput(from, topics, tables, false, Set.of());
-  }
-
   /** Why this input cannot give whole commits at all. */
   public Optional<Weakness> lackOfCommits() {
     String reason = isDerived() ? "is read without commit boundaries" : "is not a SQL database";

@@ -38,6 +38,12 @@ final class CutQueueTest {
   }
 
   @Test
+  void aLowerCutDoesNotHideAnEarlierOne() {
+    epochs(1, 7, 5);
+    assertEquals(7, reader.queue.current().records());
+  }
+
+  @Test
   void aBacklogIsDividedAtCuts() {
     assertEquals(
         List.of(1L, 900_000L, 900_002L),
@@ -125,8 +131,9 @@ final class CutQueueTest {
     assertEquals("", CutInputs.transactional(List.of(shop)).getWeakenedBy());
     assertEquals("", CutInputs.transactional(List.of(both)).getWeakenedBy());
     assertEquals("View/both", CutInputs.transactional(List.of(shop, both)).getWeakenedBy());
+    var withoutCuts = new CutInput(both.from(), both.topics(), both.tables(), false, Set.of());
     assertEquals(
         "is read without commit boundaries",
-        CutInputs.transactional(List.of(shop, both.withoutCuts())).getReason());
+        CutInputs.transactional(List.of(shop, withoutCuts)).getReason());
   }
 }
