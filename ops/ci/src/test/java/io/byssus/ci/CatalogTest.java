@@ -82,13 +82,13 @@ final class CatalogTest {
   }
 
   @Test
-  void everyTestRunsWithinNineRunsEvenIfEverythingChangesOrTheStepAdvancesByTwo() {
+  void everyTestRunsWithinOneRotationEvenIfEverythingChangesOrTheStepAdvancesByTwo() {
     Map<String, Integer> everything =
         catalog.tests().stream()
             .collect(toMap(test -> "/" + test.className() + ".java", test -> 1, Integer::sum));
     for (int stride : List.of(1, 2)) {
       Set<SlowTest> waiting = new HashSet<>(catalog.tests());
-      for (int step = 0; step < 9 * stride; step += stride) {
+      for (int step = 0; step < TestPlanner.GROUPS * stride; step += stride) {
         new TestPlanner(catalog, new Change(step, "base", everything, List.of()))
             .withinBudget()
             .forEach(each -> waiting.remove(each.test()));
