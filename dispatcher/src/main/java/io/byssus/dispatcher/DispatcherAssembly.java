@@ -137,6 +137,7 @@ final class DispatcherAssembly implements NodeRuntime.Assembly {
         node.closeAtStop("event loops", new EventLoops("dispatcher-io", EVENT_LOOPS));
     node.security().allowReplayersToManage(KindDescriptions.managedByReplayers());
     ClusterMapWatcher map = node.watchMap(config.data());
+    config.data().ifPresent(node::measureDisk);
     ReplicaBoard board = new ReplicaBoard(System::nanoTime);
     Gauge.builder("byssus.dispatcher.servers.reporting", board, ReplicaBoard::serversReporting)
         .description("Servers from which this dispatcher is receiving replica status")

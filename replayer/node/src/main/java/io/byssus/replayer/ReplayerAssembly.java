@@ -36,6 +36,7 @@ final class ReplayerAssembly implements NodeRuntime.Assembly {
     MeterRegistry metrics = node.startMetrics("replayer", config.nodeId(), config.process());
     ControlPlaneClient controlPlane = node.connect(config, new ForwardRequestId());
     ClusterMapWatcher map = node.watchMap(config.data());
+    node.measureDisk(config.data().orElse(config.caches()));
     ConnectHost connect = new ConnectHost(metrics, node.security().credentials());
     GrpcListener.Builder services =
         node.listener("replayer-grpc").service(new WorkerCallService(connect));

@@ -58,6 +58,7 @@ final class ServerAssembly implements NodeRuntime.Assembly {
     String nodeId = config.nodeId();
     DataDirectory data = node.openData(config.data());
     MeterRegistry metrics = node.startMetrics("server", nodeId, config.process());
+    node.measureDisk(config.data());
     ControlPlaneClient controlPlane = node.connect(config);
     ClusterMapWatcher map = node.watchMap(Optional.of(data), AssignmentLoop.clusterOf(data));
     OpenFiles files = OpenFiles.ofThisProcess(data.resolve("shards"));

@@ -5,6 +5,7 @@ import io.byssus.clustermap.ControlPlaneClient;
 import io.byssus.clustermap.PeerCredentials;
 import io.byssus.model.ByssusException;
 import io.byssus.model.Formats;
+import io.byssus.proto.admin.v1.DiskUsage;
 import io.byssus.proto.internal.v1.ControlPlaneServiceGrpc;
 import io.byssus.proto.internal.v1.DescribeReleaseRequest;
 import io.byssus.proto.internal.v1.DescribeReleaseResponse;
@@ -17,11 +18,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 /**
  * Which format each process of the cluster knows: the leader asks the other members, and nodes
  * report theirs with their heartbeats. One that has not been heard counts as of the first release.
- * The same messages report which processes have unprotected ports.
+ * The same messages report which processes have unprotected ports, and the members' disks.
  */
 public final class ReleaseSurvey implements AutoCloseable {
   private static final Duration ASK_LIMIT = Duration.ofSeconds(1);
@@ -30,6 +32,8 @@ public final class ReleaseSurvey implements AutoCloseable {
   private final Map<String, Report> reports = new ConcurrentHashMap<>();
   private final Set<String> unprotectedNodes = ConcurrentHashMap.newKeySet();
   private final Set<String> unprotectedMembers = ConcurrentHashMap.newKeySet();
+  private final Map<String, DiskUsage> memberDisks = new ConcurrentHashMap<>();
+  private final Supplier<DiskUsage> ownDisk;
   private final GroupView view;
   private final PeerCredentials credentials;
 
@@ -47,7 +51,12 @@ public final class ReleaseSurvey implements AutoCloseable {
     }
   }
 
-  public ReleaseSurvey(GroupView view, PeerCredentials credentials, boolean unprotected) {
+  public ReleaseSurvey(
+      GroupView view,
+      PeerCredentials credentials,
+      boolean unprotected,
+      Supplier<DiskUsage> ownDisk) {
+    this.ownDisk = ownDisk;
     this.view = view;
     this.credentials = credentials;
     mark(unprotectedMembers, view.self().getId(), unprotected);
@@ -72,11 +81,19 @@ public final class ReleaseSurvey implements AutoCloseable {
     return unprotectedMembers.contains(member.getId());
   }
 
+  /** This member's disk now, or another's as of the last call of {@link #releases}. */
+  public Optional<DiskUsage> disk(GroupMember member) {
+    return member.getId().equals(view.self().getId())
+        ? Optional.of(ownDisk.get())
+        : Optional.ofNullable(memberDisks.get(member.getId()));
+  }
+
   /** This member's response to the others. */
   public DescribeReleaseResponse describe() {
     return DescribeReleaseResponse.newBuilder()
         .setHighestFormat(Formats.HIGHEST)
         .setUnprotected(isUnprotected(view.self()))
+        .setDisk(ownDisk.get())
         .build();
   }
 
@@ -143,9 +160,12 @@ public final class ReleaseSurvey implements AutoCloseable {
                       ControlPlaneServiceGrpc.newBlockingStub(channel)
                           .describeRelease(DescribeReleaseRequest.getDefaultInstance()));
       mark(unprotectedMembers, member.getId(), release.getUnprotected());
+      memberDisks.compute(
+          member.getId(), (id, old) -> release.hasDisk() ? release.getDisk() : null);
       return Optional.of(Formats.reported(release.getHighestFormat()));
     } catch (ByssusException e) {
       // It is away, or of the first release, which does not know the question.
+      memberDisks.remove(member.getId());
       return Optional.empty();
     }
   }

@@ -77,7 +77,9 @@ final class ClusterDescriptions {
     }
     List<NodeDescription> nodes = new ArrayList<>();
     for (Node node : image.nodes()) {
-      nodes.add(
+      HeartbeatRequest heartbeat =
+          term.leases().heartbeat(node, term.nanos()).orElse(HeartbeatRequest.getDefaultInstance());
+      NodeDescription.Builder described =
           NodeDescription.newBuilder()
               .setNodeId(node.getNodeId())
               .setRole(node.getRole())
@@ -88,25 +90,25 @@ final class ClusterDescriptions {
               .setDraining(node.getDraining())
               .setPool(node.getRole() == NodeRole.SERVER ? Pools.of(node) : node.getPool())
               .setUnprotected(survey.isUnprotected(node))
-              .addAllShardProblems(
-                  term.leases()
-                      .heartbeat(node, term.nanos())
-                      .map(HeartbeatRequest::getShardProblemsList)
-                      .orElse(List.of()))
-              .build());
+              .addAllShardProblems(heartbeat.getShardProblemsList());
+      if (heartbeat.hasDisk()) {
+        described.setDisk(heartbeat.getDisk());
+      }
+      nodes.add(described.build());
     }
     Set<String> alive = membersAlive.get();
     for (GroupMember member : view.members()) {
       boolean leads = member.getId().equals(view.self().getId());
-      nodes.add(
+      NodeDescription.Builder described =
           NodeDescription.newBuilder()
               .setNodeId(member.getId())
               .setRole(NodeRole.CONTROL_PLANE)
               .setAddress(member.getAddress())
               .setUp(leads || alive.contains(member.getId()))
               .setLeader(leads)
-              .setUnprotected(survey.isUnprotected(member))
-              .build());
+              .setUnprotected(survey.isUnprotected(member));
+      survey.disk(member).ifPresent(described::setDisk);
+      nodes.add(described.build());
     }
     nodes.sort(Comparator.comparing(NodeDescription::getNodeId));
     ListPage<NodeDescription> page =

@@ -40,6 +40,7 @@ import io.byssus.controlplane.traffic.NamespaceTrafficTask;
 import io.byssus.controlplane.traffic.TrafficHistory;
 import io.byssus.proto.internal.v1.ControlPlaneServiceGrpc;
 import io.byssus.runtime.DataDirectory;
+import io.byssus.runtime.DiskMeter;
 import io.byssus.runtime.Readiness;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.config.HostPort;
@@ -117,6 +118,7 @@ public final class ControlPlaneNode implements AutoCloseable {
   void startParts(Runnable haltProcess, UnaryOperator<RaftMetaStorage> disk) throws IOException {
     DataDirectory data = node.openData(config.data());
     MeterRegistry metrics = node.startMetrics("control-plane", config.nodeId(), config.process());
+    DiskMeter space = node.measureDisk(config.data());
     node.warnIfUnprotected(config.raftListen());
     MemberHost members = new MemberHost(data, config, node.security().credentials(), state, halt);
     votes = new VoteGate(RaftGroup.peer(members.view().self()));
@@ -145,7 +147,11 @@ public final class ControlPlaneNode implements AutoCloseable {
     ReleaseSurvey releases =
         node.closeAtStop(
             "release survey",
-            new ReleaseSurvey(members.view(), node.security().credentials(), node.isUnprotected()));
+            new ReleaseSurvey(
+                members.view(),
+                node.security().credentials(),
+                node.isUnprotected(),
+                space::measure));
     startLeaderTasks(leadership, members, kafka, releases, data, metrics);
     PolicyService policy = new PolicyService(leadership::require);
     AdminService admin =

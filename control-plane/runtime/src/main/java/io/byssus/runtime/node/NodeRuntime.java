@@ -9,6 +9,7 @@ import io.byssus.proto.internal.v1.HeartbeatRequest;
 import io.byssus.proto.internal.v1.HeartbeatResponse;
 import io.byssus.proto.internal.v1.Node;
 import io.byssus.runtime.DataDirectory;
+import io.byssus.runtime.DiskMeter;
 import io.byssus.runtime.GrpcListener;
 import io.byssus.runtime.MetricsEndpoint;
 import io.byssus.runtime.ProcessConfig;
@@ -53,6 +54,7 @@ public final class NodeRuntime implements AutoCloseable {
   private HostPort metricsAddress;
   private HostPort address;
   private boolean unprotected;
+  private Optional<DiskMeter> disk = Optional.empty();
 
   /** Creates and starts the parts of one role. */
   @FunctionalInterface
@@ -116,6 +118,14 @@ public final class NodeRuntime implements AutoCloseable {
     registry = metrics.registry();
     warnIfUnprotected(process.listen());
     return registry;
+  }
+
+  /** Exports the space of a directory's disk as metrics, and reports it with each heartbeat. */
+  public DiskMeter measureDisk(Path directory) {
+    DiskMeter meter = new DiskMeter(directory, System::nanoTime);
+    meter.register(registry, "data");
+    disk = Optional.of(meter);
+    return meter;
   }
 
   /** Warns now and hourly if other machines can call a listen address without credentials. */
@@ -224,7 +234,12 @@ public final class NodeRuntime implements AutoCloseable {
             node,
             () -> map.current().clusterId(),
             () -> map.current().revision(),
-            reports.andThen(heartbeat -> heartbeat.setUnprotected(unprotected)),
+            heartbeat -> {
+              heartbeat.setUnprotected(unprotected);
+              // Before the role's reports, which may add to it.
+              disk.map(DiskMeter::measure).ifPresent(heartbeat::setDisk);
+              reports.accept(heartbeat);
+            },
             answers));
   }
 
