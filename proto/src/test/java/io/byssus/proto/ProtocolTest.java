@@ -14,6 +14,7 @@ import io.byssus.proto.access.v1.AccessProto;
 import io.byssus.proto.access.v1.RuleProto;
 import io.byssus.proto.admin.v1.AdminProto;
 import io.byssus.proto.admin.v1.BackupProto;
+import io.byssus.proto.admin.v1.DisksProto;
 import io.byssus.proto.admin.v1.MembersProto;
 import io.byssus.proto.admin.v1.PoolsProto;
 import io.byssus.proto.admin.v1.ReplaceProto;
@@ -75,6 +76,7 @@ class ProtocolTest {
           PolicyProto.getDescriptor(),
           AdminProto.getDescriptor(),
           BackupProto.getDescriptor(),
+          DisksProto.getDescriptor(),
           StatusProto.getDescriptor(),
           PoolsProto.getDescriptor(),
           GroupProto.getDescriptor(),
