@@ -57,6 +57,9 @@ final class GraphTransfersTest {
   /** Longer than the intervals at which capture and freshness poll. */
   private static final Duration IDLE = Duration.ofSeconds(5);
 
+  /** Longer than the interval of a binlog's heartbeats. */
+  private static final Duration LONG_IDLE = Duration.ofSeconds(65);
+
   private static final String SOURCE =
       """
       {apiVersion: byssus/v1, kind: ChangeSource, metadata: {name: %s},
@@ -93,7 +96,7 @@ final class GraphTransfersTest {
           List<WalletGraph> both = List.of(whole.get(0), byRow.get(0));
           serve(both);
           transfer(both, true, () -> sum(whole, graph -> graph.rounds) >= 40 && rowsFailed());
-          check();
+          check(IDLE);
         });
   }
 
@@ -110,7 +113,7 @@ final class GraphTransfersTest {
           switchWebhooks();
           serve(byRow);
           transfer(byRow, true, () -> sum(byRow, graph -> graph.reads) >= READS && rowsFailed());
-          check();
+          check(LONG_IDLE);
         });
   }
 
@@ -195,14 +198,14 @@ final class GraphTransfersTest {
                     || !(graph.wrong.isEmpty() || graph.falseNotifications().isEmpty()));
   }
 
-  private void check() throws InterruptedException {
+  private void check(Duration idle) throws InterruptedException {
     whole.forEach(WalletGraph::awaitNotifications);
     byRow.forEach(WalletGraph::awaitNotifications);
     List<Executable> checks = new ArrayList<>();
     for (int i = 0; i < banks.size(); i++) {
       checks.addAll(checks(whole.get(i), byRow.get(i)));
     }
-    Set<TopicPartition> busy = partitionsThatKeepGrowing();
+    Set<TopicPartition> busy = partitionsThatKeepGrowing(idle);
     checks.add(() -> assertEquals(Set.of(), busy, "an idle graph writes records"));
     print("the checks have ended");
     assertAll(checks);
@@ -228,22 +231,16 @@ final class GraphTransfersTest {
         () -> assertFalse(control.falseNotifications().isEmpty(), "'row' must notify falsely"));
   }
 
-  /**
-   * Ignores the store's log, which has ticks, and committed offsets and their copies, which Kafka
-   * Streams repeats after each punctuation until its definition sleeps.
-   */
-  private Set<TopicPartition> partitionsThatKeepGrowing() throws InterruptedException {
+  /** Ignores the store's log, which has ticks, and Kafka's own topics, which record rebalances. */
+  private Set<TopicPartition> partitionsThatKeepGrowing(Duration idle) throws InterruptedException {
     Predicate<String> topics =
-        topic ->
-            !topic.startsWith("__")
-                && !topic.endsWith(".offsets")
-                && !topic.equals(TestCluster.WAL_TOPIC);
+        topic -> !topic.startsWith("__") && !topic.equals(TestCluster.WAL_TOPIC);
     return Await.value(
-        Duration.ofMinutes(1),
+        idle.plusMinutes(1),
         Duration.ofMillis(1),
         () -> {
           Map<TopicPartition, Long> before = consumer.ends(topics);
-          Await.pause(IDLE);
+          Await.pause(idle);
           Map<TopicPartition, Long> after = consumer.ends(topics);
           after.entrySet().removeAll(before.entrySet());
           return after.keySet();

@@ -74,9 +74,7 @@ record GraphFreshness(ByssusClient client, TestCluster cluster) {
     Map<String, Long> ends = new TreeMap<>();
     try (Topics topics = new KafkaClients(cluster.kafka()).topics("")) {
       for (String topic : topics.names()) {
-        // Capture stores its position in the binlog once a minute.
-        if (topic.matches(".*\\.(changes|sink|signals|views)\\..+")
-            && !topic.endsWith(".positions")) {
+        if (topic.matches(".*\\.(changes|sink|signals|views)\\..+")) {
           topics
               .ends(topics.partitions(topic))
               .forEach((any, end) -> ends.merge(topic, end, Long::sum));

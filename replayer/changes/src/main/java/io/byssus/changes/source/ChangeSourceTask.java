@@ -375,7 +375,7 @@ public final class ChangeSourceTask extends SourceTask {
         out.position(new Position(record.sourcePartition(), record.sourceOffset()), records);
       }
     } else if (record.topic().startsWith(DebeziumStream.HEARTBEATS)) {
-      out.position(at(position), records);
+      out.heartbeat(at(position), records);
     } else if (value.schema().field("op") != null) {
       cuts.changed();
       tables.change(record, (DebeziumStream) changes, at(position), records);

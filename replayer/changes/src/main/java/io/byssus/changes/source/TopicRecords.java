@@ -32,6 +32,7 @@ final class TopicRecords {
 
   private final TableTopics topics;
   private final CaptureStatus status;
+  private Position reported;
 
   TopicRecords(TableTopics topics, CaptureStatus status) {
     this.topics = topics;
@@ -69,8 +70,17 @@ final class TopicRecords {
     records.add(record(topics.positions(), 0, null, new byte[0], position));
   }
 
+  /** As {@link #position}, unless the stream has not moved since its last heartbeat or commit. */
+  void heartbeat(Position position, List<SourceRecord> records) {
+    if (!position.equals(reported)) {
+      reported = position;
+      position(position, records);
+    }
+  }
+
   /** As {@link #position}, but moves the last record to the position if it is the stream's. */
   void advance(Position position, List<SourceRecord> records) {
+    reported = position;
     int last = records.size() - 1;
     if (last >= 0 && records.get(last).sourcePartition().equals(position.source())) {
       records.set(last, copy(records.get(last), position));

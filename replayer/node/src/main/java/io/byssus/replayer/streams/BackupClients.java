@@ -68,15 +68,29 @@ public final class BackupClients implements KafkaClientSupplier {
   @SuppressWarnings("unchecked") // The types are those of the intercepted method.
   public Producer<byte[], byte[]> getProducer(Map<String, Object> config) {
     Producer<byte[], byte[]> producer = kafka.producer(clientId(config), config);
+    var commits = new RepeatedCommits();
     return proxy(
         Producer.class,
         (proxy, method, args) -> {
-          if (!method.getName().equals("sendOffsetsToTransaction")) {
-            return invoke(producer, method, args);
+          switch (method.getName()) {
+            case "beginTransaction" -> commits.begin();
+            case "send" -> commits.recordSent();
+            case "sendOffsetsToTransaction" -> {
+              var offsets = (Map<TopicPartition, OffsetAndMetadata>) args[0];
+              var group = (ConsumerGroupMetadata) args[1];
+              if (commits.add(offsets, group)) {
+                backup.sendOffsets(producer, offsets, group);
+              }
+              return null;
+            }
+            case "commitTransaction" -> {
+              producer.commitTransaction();
+              commits.commit();
+              return null;
+            }
+            default -> {}
           }
-          var offsets = (Map<TopicPartition, OffsetAndMetadata>) args[0];
-          backup.sendOffsets(producer, offsets, (ConsumerGroupMetadata) args[1]);
-          return null;
+          return invoke(producer, method, args);
         });
   }
 
