@@ -2,7 +2,6 @@ package io.byssus.signals.topology;
 
 import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.EventSpec;
-import io.byssus.signals.spec.SegmentSpec;
 import io.byssus.signals.spec.SignalSpec;
 import io.byssus.signals.spec.SpecColumns;
 import io.byssus.signals.spec.TableSource;
@@ -11,7 +10,6 @@ import io.byssus.signals.state.Environment;
 import io.byssus.signals.state.PartitionState;
 import io.byssus.signals.state.Rules;
 import io.byssus.signals.state.SignalRules;
-import io.byssus.signals.state.WhileRules;
 import io.byssus.signals.topology.UserStep.Role;
 import io.byssus.tables.ColumnUse;
 import io.byssus.tables.TableInput;
@@ -84,7 +82,7 @@ public final class SignalTopology {
 
   /** Whether events go through {@link #BY_USER}. */
   public static boolean keepsEvents(EventSpec spec, Retraction retraction) {
-    return UserComputation.of(spec, retraction, user -> Long.MIN_VALUE).isPresent();
+    return UserComputation.of(spec, retraction, false, user -> Long.MIN_VALUE).isPresent();
   }
 
   /** Whether a {@link RowStep} reads one of the sources. */
@@ -114,18 +112,14 @@ public final class SignalTopology {
       SignalPlan plan, Environment environment, EventCounts counts, Options options) {
     var builder = new StreamsBuilder();
     Optional<UserComputation> computation =
-        UserComputation.of(plan.spec(), plan.retraction(), environment::forgottenMs);
+        UserComputation.of(plan.spec(), plan.retraction(), plan.gated(), environment::forgottenMs);
     if (computation.isEmpty()) {
       signals(builder, plan, environment, counts, options);
     } else {
       KStream<byte[], Outgoing> read =
           read(builder, plan, computation.get(), environment, counts, options);
       boolean merges = mergesResults(plan.spec(), plan.retraction());
-      Rules own =
-          plan.gated() && plan.spec() instanceof SegmentSpec segment
-              ? new WhileRules(segment, true)
-              : computation.get().rules();
-      var settings = settings(plan.spec(), own, environment, options);
+      var settings = settings(plan.spec(), computation.get().rules(), environment, options);
       KStream<byte[], Outgoing> results =
           keep(builder, read, merges ? Role.JOIN : Role.ONLY, plan, settings, counts, options);
       if (merges) {

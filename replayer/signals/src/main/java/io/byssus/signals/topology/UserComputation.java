@@ -53,20 +53,21 @@ record UserComputation(List<Input> inputs, Rules rules) {
 
   /** The computation of a definition; empty where each event stands for itself. */
   static Optional<UserComputation> of(
-      EventSpec spec, Retraction retraction, ToLongFunction<String> forgottenMs) {
+      EventSpec spec, Retraction retraction, boolean gated, ToLongFunction<String> forgottenMs) {
     if (!retraction.enabled()) {
-      return of(spec, forgottenMs);
+      return of(spec, gated, forgottenMs);
     }
     UserComputation computation =
         spec instanceof SignalSpec signal && signal.join().isEmpty()
             ? signals(signal, new SignalRules(signal))
-            : of(spec, forgottenMs).orElseThrow();
+            : of(spec, gated, forgottenMs).orElseThrow();
     return Optional.of(
         new UserComputation(
             computation.inputs(), new ClaimRules(computation.rules(), spec, forgottenMs)));
   }
 
-  private static Optional<UserComputation> of(EventSpec spec, ToLongFunction<String> forgottenMs) {
+  private static Optional<UserComputation> of(
+      EventSpec spec, boolean gated, ToLongFunction<String> forgottenMs) {
     if (spec instanceof AggregateSpec aggregate) {
       return Optional.of(
           of(
@@ -78,7 +79,7 @@ record UserComputation(List<Input> inputs, Rules rules) {
       return Optional.of(session(session));
     }
     if (spec instanceof SegmentSpec segment) {
-      return Optional.of(segment(segment));
+      return Optional.of(segment(segment, gated));
     }
     SignalSpec signal = (SignalSpec) spec;
     if (signal.join().isPresent()) {
@@ -99,11 +100,11 @@ record UserComputation(List<Input> inputs, Rules rules) {
         Rules.of(spec));
   }
 
-  private static UserComputation segment(SegmentSpec spec) {
+  private static UserComputation segment(SegmentSpec spec, boolean gated) {
     return of(
         spec,
         source -> moves(spec, source),
-        spec.followsRows() ? new WhileRules(spec, false) : new SegmentRules(spec));
+        spec.followsRows() ? new WhileRules(spec, gated) : new SegmentRules(spec));
   }
 
   private static Keeper moves(SegmentSpec spec, EventSource source) {
