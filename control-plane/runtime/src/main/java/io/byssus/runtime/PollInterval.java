@@ -31,7 +31,12 @@ public final class PollInterval {
 
   /** The pause before the next poll. */
   public Duration next() {
+    return next(MIN);
+  }
+
+  /** Like {@link #next()}, with another minimum than 20 ms. */
+  public Duration next(Duration min) {
     Duration share = Duration.ofNanos((nanos.getAsLong() - startNanos) / ELAPSED_PER_INTERVAL);
-    return Comparators.min(max, Comparators.max(MIN, share));
+    return Comparators.min(max, Comparators.max(min, share));
   }
 }

@@ -18,4 +18,15 @@ class PollIntervalTest {
 
     assertEquals(Duration.ofMillis(expectedMillis), interval.next());
   }
+
+  @ParameterizedTest
+  @CsvSource({"0, 5", "80, 8", "5000, 100"})
+  void aCallerCanLowerTheMinimum(long waitedMillis, long expectedMillis) {
+    var nanos = new AtomicLong();
+    var interval = new PollInterval(Duration.ofMillis(100), nanos::get);
+
+    nanos.addAndGet(Duration.ofMillis(waitedMillis).toNanos());
+
+    assertEquals(Duration.ofMillis(expectedMillis), interval.next(Duration.ofMillis(5)));
+  }
 }

@@ -2,6 +2,7 @@ package io.byssus.changes.commits;
 
 import io.byssus.definitions.DefinitionName;
 import io.byssus.runtime.Await;
+import io.byssus.runtime.PollInterval;
 import io.byssus.tables.ProbeSender;
 import io.byssus.tables.flow.FlowBarrier;
 import io.byssus.tables.flow.FlowContext;
@@ -83,15 +84,13 @@ final class WaitRounds implements AutoCloseable {
     if (!continues.test(Obstacle.NO_RESPONSE)) {
       return false;
     }
-    long start = System.nanoTime();
+    var interval = new PollInterval(MAX_PAUSE);
     while (!barrier.step()) {
       DefinitionName holder = flow.owner(barrier.group()).definition();
       if (!continues.test(Obstacle.of(holder, barrier.obstacle(holder)))) {
         return false;
       }
-      // A pause adds at most a tenth to a wait, and a long wait sends few requests.
-      long pause = Math.min(MAX_PAUSE.toNanos(), (System.nanoTime() - start) / 10);
-      Await.pause(Duration.ofNanos(Math.max(MIN_PAUSE.toNanos(), pause)));
+      Await.pause(interval.next(MIN_PAUSE));
     }
     barrier.restart();
     return true;

@@ -5,6 +5,7 @@ import io.byssus.definitions.family.NextWork;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.WorkTopics;
 import io.byssus.replayer.streams.RecordGate;
+import io.byssus.runtime.PollInterval;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.sinks.GroupMember;
@@ -169,7 +170,7 @@ public final class OwnerLoop implements AutoCloseable {
 
     private boolean marksRead;
     private Map<TopicPartition, Long> trimmed = Map.of();
-    private long progressedAt = System.nanoTime();
+    private PollInterval epochPoll = new PollInterval(IDLE_POLL);
     private long observeAt = System.nanoTime();
     private long trimAt = System.nanoTime();
     private long keepOffsetsAt = System.nanoTime() + KEEP_OFFSETS_NANOS;
@@ -211,13 +212,11 @@ public final class OwnerLoop implements AutoCloseable {
       return existing.contains(topic);
     }
 
-    /** Polling adds about a tenth to an epoch. */
     private Duration pollTimeout() {
       if (owner == null) {
         return MIN_POLL;
       }
-      long share = Math.max(MIN_POLL.toNanos(), (System.nanoTime() - progressedAt) / 10);
-      return owner.isInEpoch() && share < IDLE_POLL.toNanos() ? Duration.ofNanos(share) : IDLE_POLL;
+      return owner.isInEpoch() ? epochPoll.next(MIN_POLL) : IDLE_POLL;
     }
 
     private void follow() {
@@ -246,10 +245,11 @@ public final class OwnerLoop implements AutoCloseable {
       }
       boolean wasInEpoch = owner.isInEpoch();
       owner.step();
-      if (!wasInEpoch || !limits.equals(queue.current().limits())) {
-        progressedAt = System.nanoTime();
+      boolean advanced = !limits.equals(queue.current().limits());
+      if (!wasInEpoch || advanced) {
+        epochPoll = new PollInterval(IDLE_POLL);
       }
-      if (!limits.equals(queue.current().limits())) {
+      if (advanced) {
         unread.clear();
         gate.takeHeld();
       }
