@@ -3,7 +3,6 @@ package io.byssus.tables;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.RecordsAhead;
-import io.byssus.runtime.kafka.TopicReader;
 import io.byssus.runtime.kafka.Topics;
 import java.time.Clock;
 import java.util.HashMap;
@@ -204,10 +203,7 @@ public final class TopicClock {
   }
 
   private List<TopicPartition> reached() {
-    Map<TopicPartition, Long> behind = TopicReader.behind(topics, group(), left);
-    behind
-        .entrySet()
-        .removeIf(next -> ahead.none(next.getKey(), next.getValue(), left.get(next.getKey())));
+    Map<TopicPartition, Long> behind = ahead.behind(topics, group(), left);
     // The backlog of a slow or stopped application keeps growing.
     boolean outdated = !behind.isEmpty() && clock.millis() - asked > MAX_ENDS_AGE_MILLIS;
     Map<TopicPartition, Long> ends = outdated ? topics.ends(behind.keySet()) : left;

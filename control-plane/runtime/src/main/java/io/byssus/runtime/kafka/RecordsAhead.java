@@ -60,6 +60,16 @@ public final class RecordsAhead {
     return scan(partition, offset, end).found;
   }
 
+  /** Like {@link TopicReader#behind}, without the partitions that have {@link #none}. */
+  public Map<TopicPartition, Long> behind(
+      Topics topics, String group, Map<TopicPartition, Long> ends) {
+    Map<TopicPartition, Long> behind = TopicReader.behind(topics, group, ends);
+    behind
+        .entrySet()
+        .removeIf(next -> none(next.getKey(), next.getValue(), ends.get(next.getKey())));
+    return behind;
+  }
+
   private Scan scan(TopicPartition partition, long offset, long end) {
     Scan scan = scans.get(partition);
     if (scan == null || scan.offset != offset) {

@@ -11,7 +11,6 @@ import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.proto.internal.v1.SleepRecord;
 import io.byssus.proto.internal.v1.WatchedTopic;
 import io.byssus.runtime.kafka.RecordsAhead;
-import io.byssus.runtime.kafka.TopicReader;
 import io.byssus.runtime.kafka.Topics;
 import java.util.HashMap;
 import java.util.List;
@@ -105,10 +104,7 @@ final class RunOffsets implements IdleCheck.Run {
 
   private boolean hasPassed(String group, Map<TopicPartition, Long> ends) {
     RecordsAhead records = ahead.computeIfAbsent(group, any -> new RecordsAhead(context.kafka()));
-    return withTopics(topics -> TopicReader.behind(topics, group, ends)).entrySet().stream()
-            .filter(next -> !records.none(next.getKey(), next.getValue(), ends.get(next.getKey())))
-            .count()
-        == 0;
+    return withTopics(topics -> records.behind(topics, group, ends)).isEmpty();
   }
 
   @Override
