@@ -266,7 +266,7 @@ public final class OwnerLoop implements AutoCloseable {
       maintain(now);
       idleAt =
           !owner.isInEpoch() && (current || queue.isIdle())
-              ? Optional.of(Maps.toMap(inputMarks, consumer::position))
+              ? Optional.of(queue.markPositions())
               : Optional.empty();
     }
 

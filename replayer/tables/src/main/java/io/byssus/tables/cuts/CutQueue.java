@@ -70,6 +70,12 @@ public final class CutQueue {
     return inputMarks().map(marks -> marks.input.cuts()).toList();
   }
 
+  /** How far the {@link #marks} have been read. */
+  public Map<TopicPartition, Long> markPositions() {
+    return inputMarks()
+        .collect(Collectors.toMap(marks -> marks.input.cuts(), InputMarks::position));
+  }
+
   private Stream<InputMarks> inputMarks() {
     return groups.stream().flatMap(group -> group.derived().stream());
   }

@@ -57,6 +57,11 @@ final class InputMarks {
     }
   }
 
+  /** The offset that follows the records that were added. */
+  long position() {
+    return position;
+  }
+
   /** Whether it is certain that the input has not yet written a mark. */
   boolean hasNone() {
     return start >= 0 && position >= start && marks.isEmpty();

@@ -9,7 +9,6 @@ import io.byssus.tables.cuts.CutQueue;
 import io.byssus.tables.cuts.CutTarget;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,9 +31,6 @@ final class EpochInputs {
   private final Map<CutInput, SinkFeed> feeds;
   private CutQueue queue;
   private long targetedAt = System.nanoTime();
-
-  /** The offsets that follow the fetched records of the inputs' marks. */
-  private final Map<TopicPartition, Long> positions = new HashMap<>();
 
   EpochInputs(Map<CutInput, SinkFeed> feeds) {
     this.feeds = new LinkedHashMap<>(feeds);
@@ -63,7 +59,6 @@ final class EpochInputs {
 
   void assign(Consumer<?, ?> consumer, Collection<TopicPartition> added) {
     queue = newQueue();
-    positions.clear();
     targetedAt = System.nanoTime();
     feeds().forEach(feed -> feed.assign(added));
     if (!added.isEmpty()) {
@@ -74,19 +69,10 @@ final class EpochInputs {
   /** Takes the inputs' share of a poll, and continues to index. */
   void take(ConsumerRecords<byte[], byte[]> records) {
     queue.add(records);
-    for (TopicPartition marks : queue.marks()) {
-      Optional.ofNullable(records.nextOffsets().get(marks))
-          .ifPresent(next -> positions.put(marks, next.offset()));
-    }
     for (SinkFeed feed : feeds()) {
       feed.take(records);
       feed.advance();
     }
-  }
-
-  /** How far the inputs' marks have been read. */
-  Map<TopicPartition, Long> markPositions() {
-    return Map.copyOf(positions);
   }
 
   /** Sends the requests for cuts and marks that are due. */

@@ -304,7 +304,7 @@ final class EpochLoop implements ViewWorker {
       boolean current = marks.filter(writer -> !writer.isOutdated()).isPresent();
       settledAt =
           leads && current && inputs.queue().isIdle()
-              ? Optional.of(inputs.markPositions())
+              ? Optional.of(inputs.queue().markPositions())
               : Optional.empty();
     }
 
