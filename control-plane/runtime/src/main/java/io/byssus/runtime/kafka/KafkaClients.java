@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.UUID;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -197,6 +198,17 @@ public record KafkaClients(
     all.putIfAbsent("request.timeout.ms", Math.min(millis / 2, produceTimeoutMillis()));
     all.putIfAbsent("delivery.timeout.ms", millis);
     return producer(clientId, all);
+  }
+
+  /**
+   * A transactional {@link #producer(String, Map) producer}. Its transactional id is {@code name}
+   * with a random suffix, so only the offsets of a consumer group can fence its transactions.
+   */
+  public TransactionalProducer transactionalProducer(String name, Map<String, ?> settings) {
+    Map<String, Object> all = new HashMap<>(settings);
+    all.put("transactional.id", name + "." + UUID.randomUUID());
+    all.put("transaction.timeout.ms", transactionTimeoutMillis());
+    return (TransactionalProducer) producer(name, all);
   }
 
   /**

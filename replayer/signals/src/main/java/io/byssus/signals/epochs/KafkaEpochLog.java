@@ -5,6 +5,7 @@ import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.RecordsAhead;
 import io.byssus.runtime.kafka.TopicReader;
 import io.byssus.runtime.kafka.Topics;
+import io.byssus.runtime.kafka.TransactionalProducer;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -13,15 +14,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -38,7 +36,7 @@ final class KafkaEpochLog implements EpochLog, AutoCloseable {
   private final RecordsAhead ahead;
   private final RecordsAhead beyondLimits;
   private final TopicReader reader;
-  private final Producer<byte[], byte[]> producer;
+  private final TransactionalProducer producer;
   private boolean initialized;
 
   /** The caller closes {@code topics} and {@code member}. A long read ends unless it is running. */
@@ -57,11 +55,9 @@ final class KafkaEpochLog implements EpochLog, AutoCloseable {
     beyondLimits = new RecordsAhead(kafka);
     reader = new TopicReader(kafka, group + ".drafts");
     producer =
-        kafka.producer(
+        kafka.transactionalProducer(
             group,
             Map.ofEntries(
-                Map.entry("transactional.id", group + "." + UUID.randomUUID()),
-                Map.entry("transaction.timeout.ms", kafka.transactionTimeoutMillis()),
                 Map.entry("max.request.size", StreamsSettings.MOST_RECORD_BYTES),
                 Map.entry("batch.size", 1 << 16),
                 Map.entry("linger.ms", 50)));
@@ -124,7 +120,16 @@ final class KafkaEpochLog implements EpochLog, AutoCloseable {
       producer.initTransactions();
       initialized = true;
     }
-    producer.beginTransaction();
+    producer.inTransaction(
+        () -> {
+          // If a send fails, so does the commit.
+          var unused = last.apply(send(records)).map(producer::send);
+          producer.sendOffsetsToTransaction(offsets, member.groupMetadata());
+        });
+  }
+
+  /** Returns the offsets that follow the records in their partitions. */
+  private Map<TopicPartition, Long> send(List<ProducerRecord<byte[], byte[]>> records) {
     List<Future<RecordMetadata>> sent = records.stream().map(producer::send).toList();
     producer.flush();
     Map<TopicPartition, Long> ends = new HashMap<>();
@@ -132,15 +137,7 @@ final class KafkaEpochLog implements EpochLog, AutoCloseable {
       RecordMetadata at = Topics.get(one, "publish a result");
       ends.put(new TopicPartition(at.topic(), at.partition()), at.offset() + 1);
     }
-    // If a send fails, so does the commit.
-    var unused = last.apply(ends).map(producer::send);
-    try {
-      producer.sendOffsetsToTransaction(offsets, member.groupMetadata());
-    } catch (CommitFailedException e) {
-      producer.abortTransaction();
-      throw e;
-    }
-    producer.commitTransaction();
+    return ends;
   }
 
   @Override

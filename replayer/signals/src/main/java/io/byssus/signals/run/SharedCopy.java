@@ -12,7 +12,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
@@ -241,12 +240,10 @@ final class SharedCopy implements AutoCloseable {
 
   private static KafkaProducer<byte[], byte[]> producer(KafkaClients kafka, String topic) {
     Map<String, Object> settings = new HashMap<>();
-    settings.put(ProducerConfig.TRANSACTIONAL_ID_CONFIG, topic + "." + UUID.randomUUID());
-    settings.put(ProducerConfig.TRANSACTION_TIMEOUT_CONFIG, kafka.transactionTimeoutMillis());
     settings.put(ProducerConfig.LINGER_MS_CONFIG, 5);
     settings.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, "lz4");
     settings.put(ProducerConfig.MAX_REQUEST_SIZE_CONFIG, StreamsSettings.MOST_RECORD_BYTES);
-    return kafka.producer(topic, settings);
+    return kafka.transactionalProducer(topic, settings);
   }
 
   /** Aborts what is not committed. */

@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.Producer;
@@ -36,15 +35,8 @@ final class CommitWriter implements AutoCloseable {
     this.plan = plan;
     this.backup = backup;
     this.producer =
-        kafka.producer(
-            plan.group(),
-            Map.of(
-                "transactional.id",
-                plan.group() + "." + UUID.randomUUID(),
-                "transaction.timeout.ms",
-                kafka.transactionTimeoutMillis(),
-                "max.request.size",
-                StreamsSettings.MOST_RECORD_BYTES));
+        kafka.transactionalProducer(
+            plan.group(), Map.of("max.request.size", StreamsSettings.MOST_RECORD_BYTES));
   }
 
   /** After a failure, this writer must be closed. */

@@ -3,6 +3,7 @@ package io.byssus.views.run;
 import io.byssus.replayer.OffsetBackup;
 import io.byssus.replayer.streams.StreamsSettings;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.TransactionalProducer;
 import io.byssus.tables.ComputedTime;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.ViewNames;
@@ -14,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.atomic.LongAdder;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.Consumer;
@@ -22,7 +22,6 @@ import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
@@ -45,7 +44,7 @@ final class DocumentWriter implements AutoCloseable {
   private final OffsetBackup backup;
   private final FilterFailureStore filterFailure;
   private final LongAdder written;
-  private final Producer<byte[], byte[]> producer;
+  private final TransactionalProducer producer;
   private final Map<TopicPartition, EmittedDocuments> emitted = new HashMap<>();
   private NotifiedDocuments notified = new NotifiedDocuments();
 
@@ -61,12 +60,9 @@ final class DocumentWriter implements AutoCloseable {
     this.filterFailure = filterFailure;
     this.written = written;
     producer =
-        kafka.producer(
+        kafka.transactionalProducer(
             names.prefix() + "documents",
             Map.ofEntries(
-                // No other has it: the group fences a worker that was replaced.
-                Map.entry("transactional.id", names.prefix() + UUID.randomUUID()),
-                Map.entry("transaction.timeout.ms", kafka.transactionTimeoutMillis()),
                 Map.entry("max.request.size", StreamsSettings.MOST_RECORD_BYTES),
                 Map.entry("batch.size", 1 << 16),
                 // The commit sends what lingers.
@@ -138,7 +134,7 @@ final class DocumentWriter implements AutoCloseable {
     filterFailure.save();
     Map<TopicPartition, Map<RowKey, Optional<byte[]>>> changed = notified.byPartition(built);
     changed.replaceAll((partition, some) -> emitted.get(partition).changed(some));
-    inTransaction(
+    producer.inTransaction(
         () -> {
           changed.forEach(this::send);
           // Also without progress: a worker that was replaced cannot commit even this.
@@ -157,22 +153,11 @@ final class DocumentWriter implements AutoCloseable {
       ProducerRecord<byte[], byte[]> record,
       Map<TopicPartition, OffsetAndMetadata> offsets,
       ConsumerGroupMetadata group) {
-    inTransaction(
+    producer.inTransaction(
         () -> {
           var unused = producer.send(record);
           producer.sendOffsetsToTransaction(offsets, group);
         });
-  }
-
-  private void inTransaction(Runnable writes) {
-    producer.beginTransaction();
-    try {
-      writes.run();
-    } catch (CommitFailedException e) {
-      producer.abortTransaction();
-      throw e;
-    }
-    producer.commitTransaction();
   }
 
   private void send(TopicPartition from, Map<RowKey, Optional<byte[]>> documents) {
