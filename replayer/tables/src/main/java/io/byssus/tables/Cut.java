@@ -41,11 +41,6 @@ public record Cut(Map<String, List<Long>> offsets, Map<String, StaleColumns> sta
     return offsets.containsKey(topic) && !stale.getOrDefault(topic, StaleColumns.NONE).holds(use);
   }
 
-  /** Returns the record that requests cuts of some topics of a source. */
-  public static ProducerRecord<byte[], byte[]> request(ChangeTopics source, Set<String> topics) {
-    return request(source.probes(), topics);
-  }
-
   /** Returns a request for a source's topic of probes, or for a view's topic of marks. */
   public static ProducerRecord<byte[], byte[]> request(String recipient, Set<String> topics) {
     return new ProducerRecord<>(

@@ -240,7 +240,7 @@ public final class Capture implements AutoCloseable {
   /** Requests cuts of some tables, and returns their topics. */
   public List<String> requestCuts(String... tables) throws Exception {
     List<String> names = Stream.of(tables).map(TableName::parse).map(topics::topic).toList();
-    producer.send(Cut.request(topics, Set.copyOf(names))).get();
+    producer.send(Cut.request(topics.probes(), Set.copyOf(names))).get();
     return names;
   }
 

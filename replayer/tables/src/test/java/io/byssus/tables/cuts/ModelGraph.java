@@ -93,7 +93,7 @@ final class ModelGraph {
     }
     List<Integer> marks = owners.stream().map(owner -> owner.marks).toList();
     owners.forEach(owner -> owner.takeOver(false));
-    kafka.send(Cut.request(unrelated.topics, Set.of(unrelated.topic())));
+    kafka.send(Cut.request(unrelated.topics.probes(), Set.of(unrelated.topic())));
     first.commit(2, 3);
     settle();
     assertEquals(
