@@ -1,6 +1,5 @@
 package io.byssus.dispatcher;
 
-import io.byssus.clustermap.ClusterImage;
 import io.byssus.clustermap.ClusterMapWatcher;
 import io.byssus.clustermap.ControlPlaneClient;
 import io.byssus.clustermap.Threads;
@@ -27,6 +26,7 @@ import io.byssus.dispatcher.operations.OperationService;
 import io.byssus.dispatcher.reads.CollectedReads;
 import io.byssus.dispatcher.reads.ReadPath;
 import io.byssus.dispatcher.reads.TailService;
+import io.byssus.dispatcher.writes.FullDisks;
 import io.byssus.dispatcher.writes.FullNamespaces;
 import io.byssus.dispatcher.writes.WriteParts;
 import io.byssus.dispatcher.writes.WriteStreamHost;
@@ -36,10 +36,8 @@ import io.byssus.proto.admin.v1.MemberServiceGrpc;
 import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.proto.admin.v1.PoolServiceGrpc;
 import io.byssus.proto.admin.v1.ReplaceServiceGrpc;
-import io.byssus.proto.admin.v1.ShardProblem;
 import io.byssus.proto.internal.v1.Cluster;
 import io.byssus.proto.internal.v1.ControlPlaneServiceGrpc;
-import io.byssus.proto.internal.v1.ShardAssignment;
 import io.byssus.proto.kv.v1.KvServiceGrpc;
 import io.byssus.runtime.ClockWatch;
 import io.byssus.runtime.DirectMemory;
@@ -78,6 +76,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
@@ -159,8 +158,10 @@ final class DispatcherAssembly implements NodeRuntime.Assembly {
                 board, server -> new ReplicaWatcher(server, channels, board, timer, random)));
     LogHost logHost = new LogHost(log);
     ShardRouter router = new ShardRouter(map::current, board, random, config.pool());
+    FullDisks disks = new FullDisks(map::current, board, System::nanoTime);
     board.onReport(
         step -> {
+          disks.heard(step);
           if (logHost.open()) {
             logHost.wal().clock().heard(step.getShardClockMs(), step.getLogTimeMs());
           }
@@ -178,7 +179,7 @@ final class DispatcherAssembly implements NodeRuntime.Assembly {
     quotas.requests().enable(config.process().countRequests());
     NamespaceSizer sizer = new NamespaceSizer(map::current, router, channels);
     SizeReportLoop sizes = node.closeAtStop("size reports", new SizeReportLoop(sizer));
-    FullNamespaces full = new FullNamespaces(map::current, sizer::bytes);
+    FullNamespaces full = new FullNamespaces(map::current, sizer::bytes, disks);
     node.closeAtStop(
         "storage quotas",
         ServiceLoop.named("storage-quotas")
@@ -200,13 +201,16 @@ final class DispatcherAssembly implements NodeRuntime.Assembly {
             stamps,
             counts,
             heap / 16);
+    IntPredicate lagging = shard -> router.lagging(shard, config.lagLimit());
+    WriteProblems problems =
+        new WriteProblems(map::current, logHost, lagging, disks).register(metrics);
     WriteParts writes =
         new WriteParts(
             namespaces,
             map::current,
             quotas,
             full,
-            shard -> router.lagging(shard, config.lagLimit()),
+            lagging,
             router::reportedAgeMillis,
             logHost,
             reads::awaitApplied,
@@ -305,7 +309,7 @@ final class DispatcherAssembly implements NodeRuntime.Assembly {
                       sizes
                           .report(heartbeat)
                           .setWrites(TrafficMeters.writes(metrics))
-                          .addAllShardProblems(shardProblems(logHost, router, map.current()))),
+                          .addAllShardProblems(problems.list())),
               response -> {
                 quotas.answered(response);
                 sizes.answered(response);
@@ -325,27 +329,6 @@ final class DispatcherAssembly implements NodeRuntime.Assembly {
     mapLoop.start();
     map.listen(image -> mapLoop.wakeUp());
     logReady.thenRun(mapLoop::wakeUp);
-  }
-
-  private List<ShardProblem> shardProblems(
-      LogHost logHost, ShardRouter router, ClusterImage image) {
-    List<ShardProblem> problems =
-        new ArrayList<>(logHost.open() ? logHost.wal().problems() : List.of());
-    List<Integer> lagging =
-        image.shards().stream()
-            .map(ShardAssignment::getShard)
-            .filter(shard -> router.lagging(shard, config.lagLimit()))
-            .toList();
-    if (!lagging.isEmpty()) {
-      problems.add(
-          ShardProblem.newBuilder()
-              .setWritesFail(true)
-              .setCause("every replica is further behind the log than 'lag-limit' allows")
-              .setRemedy("check the servers' load and disks; 'byssus admin shards' shows the lag")
-              .addAllShards(lagging)
-              .build());
-    }
-    return problems;
   }
 
   private static ClockWatch.Differences clocks(LogHost logHost) {

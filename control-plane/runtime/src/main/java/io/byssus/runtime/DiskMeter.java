@@ -58,10 +58,12 @@ public final class DiskMeter {
    */
   public Meters register(MeterRegistry registry, String disk) {
     return new Meters(registry, "disk", disk)
-        .bytes(
-            "byssus.disk.free", "Free space of the disk", () -> measured(DiskUsage::getFreeBytes))
-        .bytes(
-            "byssus.disk.size",
+        .gauge(
+            "byssus.disk.free.bytes",
+            "Free space of the disk",
+            () -> measured(DiskUsage::getFreeBytes))
+        .gauge(
+            "byssus.disk.size.bytes",
             "Used plus free space of the disk",
             () -> measured(DiskUsage::getTotalBytes))
         .seconds(

@@ -54,12 +54,6 @@ public final class Meters implements AutoCloseable {
         Gauge.builder(name, value::getAsDouble).description(description).baseUnit("seconds"));
   }
 
-  /** Registers a gauge whose unit is bytes. */
-  public Meters bytes(String name, String description, DoubleSupplier value) {
-    return register(
-        Gauge.builder(name, value::getAsDouble).description(description).baseUnit("bytes"));
-  }
-
   private Meters register(Gauge.Builder<?> gauge) {
     meters.add(gauge.tags(tags).register(registry));
     return this;

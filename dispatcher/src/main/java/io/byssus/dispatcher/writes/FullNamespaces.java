@@ -17,17 +17,20 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /**
- * The namespaces that hold more than their quota of bytes. Servers are asked every half a minute,
- * and only for those that have such a quota.
+ * Refuses writes for which a namespace has no room: it holds more than its quota of bytes, or the
+ * disks of the write's shard are {@linkplain FullDisks full}. Servers are asked every half a minute
+ * for the sizes of the namespaces that have such a quota.
  */
 public final class FullNamespaces {
   /** How often to {@link #look}. */
   public static final Duration PERIOD = Duration.ofSeconds(30);
 
   private static final long COME_AGAIN_MILLIS = 10_000;
+  private static final long DISK_RETRY_MILLIS = 1_000;
 
   private final Supplier<ClusterImage> map;
   private final IntFunction<Optional<Long>> bytes;
+  private final FullDisks disks;
   private volatile Map<Integer, Long> full = Map.of();
 
   /**
@@ -35,7 +38,9 @@ public final class FullNamespaces {
    *
    * @param bytes returns how many bytes a namespace holds, where all shards reported; may block
    */
-  public FullNamespaces(Supplier<ClusterImage> map, IntFunction<Optional<Long>> bytes) {
+  public FullNamespaces(
+      Supplier<ClusterImage> map, IntFunction<Optional<Long>> bytes, FullDisks disks) {
+    this.disks = disks;
     this.map = map;
     this.bytes = bytes;
   }
@@ -59,16 +64,52 @@ public final class FullNamespaces {
   }
 
   /**
-   * That a write may be done: one that only deletes always may.
+   * Admits a write; one that only deletes is always admitted. The caller must then call {@link
+   * #ended}.
    *
    * @throws ByssusException OVERLOADED
    */
-  void check(NamespaceRules rules, Write write) {
+  void admit(NamespaceRules rules, Write write) {
+    checkQuota(rules, write);
+    if (!disks.allHaveRoom() && addsData(write)) {
+      checkDisks(rules, write);
+    }
+    disks.admit(write.getSerializedSize());
+  }
+
+  /** Ends an admitted write of a serialized size. */
+  void ended(int bytes, boolean reachedLog) {
+    disks.ended(bytes, reachedLog);
+  }
+
+  private static boolean addsData(Write write) {
+    return !write.getOperationsList().stream().allMatch(Operation::hasDelete);
+  }
+
+  private void checkDisks(NamespaceRules rules, Write write) {
+    ClusterImage image = map.get();
+    int shard = WriteRouter.shard(rules, write.getPartitionKey(), WriteRouter.shardCount(image));
+    List<String> servers = image.shard(shard).map(disks::refusing).orElse(List.of());
+    if (!servers.isEmpty()) {
+      throw new ByssusException(
+          ErrorCode.OVERLOADED,
+          "shard "
+              + shard
+              + " accepts no more data, because the disk is nearly full on "
+              + String.join(", ", servers)
+              + "; reads and deletes continue. Free space or add servers ('byssus admin status')",
+          List.of(),
+          Map.of(GrpcErrors.RETRY_AFTER_MS, Long.toString(DISK_RETRY_MILLIS)),
+          null);
+    }
+  }
+
+  private void checkQuota(NamespaceRules rules, Write write) {
     Long held = full.isEmpty() ? null : full.get(rules.getNamespaceId());
     // The current quota counts, so that raising it takes effect before the next measurement.
     if (held != null
         && map.get().exceedsByteQuota(rules.getNamespaceId(), held)
-        && !write.getOperationsList().stream().allMatch(Operation::hasDelete)) {
+        && addsData(write)) {
       throw new ByssusException(
           ErrorCode.OVERLOADED,
           "namespace '"

@@ -54,6 +54,7 @@ final class OpenWrite implements ShardWriter.Opening, LogAppender.Logged {
   private WriterStamp stamp;
   private RecordOrder.Turn turn;
   private ShardWriter window;
+  private int admittedBytes;
   private boolean sequenceOpen;
   private boolean handedOver;
   private boolean logged;
@@ -96,21 +97,24 @@ final class OpenWrite implements ShardWriter.Opening, LogAppender.Logged {
 
   /** Checks the write against its namespace. Returns its quota units, or 0 if it has ended. */
   long check(NamespaceRules rules) {
-    Write pending;
-    synchronized (this) {
-      pending = write;
-    }
     try {
-      if (pending != null) {
-        int size = pending.getSerializedSize();
-        parts().quotas.requests().write(entry.countedId, pending.getPartitionKey(), size);
-        parts().check(pending, batch, rules);
-        return QuotaGate.writeUnits(size);
-      }
+      return admit(rules);
     } catch (RuntimeException e) {
       fail(e);
+      return 0;
     }
-    return 0;
+  }
+
+  private synchronized long admit(NamespaceRules rules) {
+    if (ended) {
+      return 0;
+    }
+    int size = write.getSerializedSize();
+    parts().quotas.requests().write(entry.countedId, write.getPartitionKey(), size);
+    WriteChecks.check(write, batch, rules);
+    parts().full.admit(rules, write);
+    admittedBytes = size;
+    return QuotaGate.writeUnits(size);
   }
 
   /**
@@ -355,6 +359,7 @@ final class OpenWrite implements ShardWriter.Opening, LogAppender.Logged {
       }
       ended = true;
       write = null;
+      parts().full.ended(admittedBytes, handedOver);
       // While the log has the record, its answer frees the sequence and the turn.
       holdsMore = (!handedOver || logged) && (window != null || turn != null);
       if (window != null && stamp == null) {

@@ -4,8 +4,6 @@ import io.byssus.clustermap.ClusterImage;
 import io.byssus.clustermap.writes.WriterSession;
 import io.byssus.dispatcher.calls.DispatcherMetrics;
 import io.byssus.dispatcher.calls.NamespaceResolver;
-import io.byssus.proto.log.v1.NamespaceRules;
-import io.byssus.proto.log.v1.Write;
 import io.byssus.runtime.quotas.QuotaGate;
 import io.byssus.wal.LogHost;
 import java.time.Clock;
@@ -39,7 +37,7 @@ public final class WriteParts {
   final Executor handOvers;
   final Supplier<? extends ScheduledExecutorService> sendings;
   final DispatcherMetrics metrics;
-  private final FullNamespaces full;
+  final FullNamespaces full;
   private final LogHost logHost;
 
   /**
@@ -119,11 +117,5 @@ public final class WriteParts {
             },
             handOvers);
     return done;
-  }
-
-  /** Checks that the log's readers accept the write, and that its namespace has room. */
-  void check(Write write, boolean batch, NamespaceRules rules) {
-    WriteChecks.check(write, batch, rules);
-    full.check(rules, write);
   }
 }

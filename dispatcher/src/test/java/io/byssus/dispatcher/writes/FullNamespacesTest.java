@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.clustermap.replicas.ReplicaBoard;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.admin.v1.Quota;
@@ -40,34 +41,36 @@ class FullNamespacesTest {
                       .setQuota(Quota.newBuilder().setStoredBytes(1_000)))
               .build());
   private Optional<Long> held = Optional.of(1_001L);
-  private final FullNamespaces full = new FullNamespaces(() -> image, id -> held);
+  private final FullNamespaces full =
+      new FullNamespaces(
+          () -> image, id -> held, new FullDisks(() -> image, new ReplicaBoard(() -> 0), () -> 0));
 
   @Test
   void whereANamespaceIsFullOnlyDeletesGoOn() {
-    full.check(RULES, PUT);
+    full.admit(RULES, PUT);
     full.look();
-    ByssusException refusal = assertThrows(ByssusException.class, () -> full.check(RULES, PUT));
+    ByssusException refusal = assertThrows(ByssusException.class, () -> full.admit(RULES, PUT));
     assertEquals(ErrorCode.OVERLOADED, refusal.code());
     assertTrue(refusal.getMessage().contains("'places' holds 1001 bytes"), refusal.getMessage());
-    full.check(RULES, DELETE);
+    full.admit(RULES, DELETE);
     held = Optional.empty();
     full.look();
     assertThrows(
-        ByssusException.class, () -> full.check(RULES, PUT), "nobody told that there is room");
+        ByssusException.class, () -> full.admit(RULES, PUT), "nobody told that there is room");
     held = Optional.of(1_000L);
     full.look();
-    full.check(RULES, PUT);
+    full.admit(RULES, PUT);
   }
 
   @Test
   void aRaisedQuotaAppliesBeforeTheNextMeasurement() {
     full.look();
-    assertThrows(ByssusException.class, () -> full.check(RULES, PUT));
+    assertThrows(ByssusException.class, () -> full.admit(RULES, PUT));
     NamespaceEntry.Builder raised =
         NamespaceEntry.newBuilder()
             .setRules(RULES)
             .setQuota(Quota.newBuilder().setStoredBytes(2_000));
     image = ClusterImage.of(ClusterMap.newBuilder().addNamespaces(raised).build());
-    assertDoesNotThrow(() -> full.check(RULES, PUT));
+    assertDoesNotThrow(() -> full.admit(RULES, PUT));
   }
 }

@@ -3,6 +3,7 @@ package io.byssus.dispatcher.writes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.clustermap.replicas.ReplicaBoard;
 import io.byssus.clustermap.writes.ShardWriter;
 import io.byssus.clustermap.writes.Stamp;
 import io.byssus.dispatcher.TestCluster;
@@ -77,7 +78,10 @@ abstract class StreamScenario {
                 Runnable::run),
             () -> image,
             quotas,
-            new FullNamespaces(() -> image, id -> Optional.empty()),
+            new FullNamespaces(
+                () -> image,
+                id -> Optional.empty(),
+                new FullDisks(() -> image, new ReplicaBoard(() -> 0), () -> 0)),
             shard -> false,
             () -> 0,
             logHost,

@@ -174,8 +174,8 @@ class CommandLineTest {
         text());
     assertExit(0, run("admin", "nodes"));
     assertEquals(
-        "NODE      ROLE    ADDRESS         STATE  REPLICAS  LABELS\n"
-            + "server-1  server  127.0.0.1:7401  up            1  zone=a\n",
+        "NODE      ROLE    ADDRESS         STATE  REPLICAS  USED  FREE  FULL IN  LABELS\n"
+            + "server-1  server  127.0.0.1:7401  up            1     -     -        -  zone=a\n",
         text());
     assertExit(0, run("admin", "shards"));
     assertTrue(text().contains("server-1 *  caught-up  1/41       3       20   4096"), text());

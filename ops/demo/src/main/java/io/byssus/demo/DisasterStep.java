@@ -1,12 +1,12 @@
 package io.byssus.demo;
 
-import io.byssus.cli.text.ByteCount;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.backups.BackupDescription;
 import io.byssus.client.backups.RestoreSettings;
 import io.byssus.client.operations.OperationDescription;
 import io.byssus.client.operations.OperationProgress;
 import io.byssus.cluster.ClusterProcesses;
+import io.byssus.model.ByteCount;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.TreeSet;

@@ -1,11 +1,11 @@
 package io.byssus.demo;
 
-import io.byssus.cli.text.ByteCount;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.Namespace;
 import io.byssus.client.StreamedWriter;
 import io.byssus.client.backups.BackupDescription;
 import io.byssus.client.backups.BackupStatus;
+import io.byssus.model.ByteCount;
 import io.byssus.runtime.Await;
 import io.byssus.snapshots.ObjectStore;
 import io.byssus.snapshots.StoreConfig;

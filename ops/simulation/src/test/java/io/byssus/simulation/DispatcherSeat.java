@@ -11,6 +11,7 @@ import io.byssus.dispatcher.calls.DispatcherMetrics;
 import io.byssus.dispatcher.calls.NamespaceResolver;
 import io.byssus.dispatcher.calls.StampClock;
 import io.byssus.dispatcher.reads.ReadPath;
+import io.byssus.dispatcher.writes.FullDisks;
 import io.byssus.dispatcher.writes.FullNamespaces;
 import io.byssus.dispatcher.writes.UnaryWrite;
 import io.byssus.dispatcher.writes.WriteIntent;
@@ -112,7 +113,10 @@ final class DispatcherSeat {
             namespaces,
             map,
             quotas,
-            new FullNamespaces(map, id -> Optional.empty()),
+            new FullNamespaces(
+                map,
+                id -> Optional.empty(),
+                new FullDisks(map, new ReplicaBoard(() -> 0), () -> 0)),
             shard -> router.lagging(shard, LAG_LIMIT),
             router::reportedAgeMillis,
             logHost,

@@ -348,6 +348,7 @@ final class Replica implements ReplayTarget {
           .setBuilding(!logEnd.isWhole())
           .setAnswers(answers.sum())
           .setRecordsEstimate(open.recordsEstimate())
+          .setUnflushedBytes(open.unflushedBytes())
           .setDiskBytes(open.diskBytes());
     }
     return report.build();

@@ -1,5 +1,6 @@
 package io.byssus.server;
 
+import io.byssus.proto.admin.v1.DiskUsage;
 import io.byssus.proto.admin.v1.ReplicaState;
 import io.byssus.proto.internal.v1.ReplicaReport;
 import io.byssus.proto.internal.v1.WatchReplicasResponse;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Tells dispatchers how the replicas stand: all of them every second, those that changed five times
@@ -26,12 +28,14 @@ final class ReplicaFeed implements AutoCloseable {
   private static final int PERIODS_BETWEEN_ALL = 5;
 
   private final ReplicaHost host;
+  private final Supplier<DiskUsage> disk;
   private final PendingShards pending;
   private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
   private final ServiceLoop loop;
   private int period;
 
-  ReplicaFeed(ReplicaHost host) {
+  ReplicaFeed(ReplicaHost host, Supplier<DiskUsage> disk) {
+    this.disk = disk;
     this.host = host;
     this.pending = host.watch();
     this.loop =
@@ -49,7 +53,7 @@ final class ReplicaFeed implements AutoCloseable {
     caller.setOnCancelHandler(() -> watchers.remove(watcher));
     watchers.add(watcher);
     List<ReplicaReport> reports = host.reports();
-    watcher.send(times(host), reports, Set.of(), true);
+    watcher.send(serverState(reports), reports, Set.of(), true);
   }
 
   private void tick() {
@@ -71,9 +75,29 @@ final class ReplicaFeed implements AutoCloseable {
         });
     if (all || !visited.isEmpty()) {
       // After the reports: a replica that is reported as fresh has its times reported.
-      WatchReplicasResponse times = times(host);
+      WatchReplicasResponse times = serverState(reports);
       watchers.forEach(watcher -> watcher.send(times, reports, visited, all));
     }
+  }
+
+  /**
+   * The times and the disk's room.
+   *
+   * @param reports include every replica that is not caught up
+   */
+  private WatchReplicasResponse serverState(List<ReplicaReport> reports) {
+    WatchReplicasResponse.Builder state = times(host).toBuilder();
+    DiskUsage usage = disk.get();
+    if (usage.hasWritableBytes()) {
+      state.setWritableBytes(usage.getWritableBytes());
+    }
+    reports.stream()
+        .filter(report -> report.getLagRecords() > 0 && !report.getBuilding())
+        .filter(report -> report.getState() != ReplicaState.HALTED)
+        .mapToLong(ReplicaReport::getBehindMs)
+        .max()
+        .ifPresent(state::setBehindMs);
+    return state.build();
   }
 
   /** The times that the replicas hold, and nothing else. */

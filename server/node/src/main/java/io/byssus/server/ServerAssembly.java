@@ -9,6 +9,7 @@ import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.proto.internal.v1.ShardServiceGrpc;
 import io.byssus.runtime.ClockWatch;
 import io.byssus.runtime.DataDirectory;
+import io.byssus.runtime.DiskMeter;
 import io.byssus.runtime.PaidCalls;
 import io.byssus.runtime.TrafficMeters;
 import io.byssus.runtime.membership.NodeLease;
@@ -58,7 +59,7 @@ final class ServerAssembly implements NodeRuntime.Assembly {
     String nodeId = config.nodeId();
     DataDirectory data = node.openData(config.data());
     MeterRegistry metrics = node.startMetrics("server", nodeId, config.process());
-    node.measureDisk(config.data());
+    DiskMeter disk = node.measureDisk(config.data());
     ControlPlaneClient controlPlane = node.connect(config);
     ClusterMapWatcher map = node.watchMap(Optional.of(data), AssignmentLoop.clusterOf(data));
     OpenFiles files = OpenFiles.ofThisProcess(data.resolve("shards"));
@@ -154,7 +155,10 @@ final class ServerAssembly implements NodeRuntime.Assembly {
     // Scans take turns here, apart from single reads: each has at most one short task queued.
     ExecutorService streams = Threads.pool("streams", STREAM_THREADS);
     node.closeAtStop("streams", streams::shutdown);
-    ReplicaFeed feed = node.closeAtStop("replica feed", new ReplicaFeed(host));
+    DiskRoom room =
+        new DiskRoom(disk::measure, () -> DiskRoom.unflushedBytes(host), config.minFreeDisk());
+    room.register(metrics);
+    ReplicaFeed feed = node.closeAtStop("replica feed", new ReplicaFeed(host, room::measure));
     node.closeAtStop(
         "gRPC",
         node.listen(
@@ -189,6 +193,7 @@ final class ServerAssembly implements NodeRuntime.Assembly {
               restores.report(heartbeat);
               heartbeat
                   .putAllStartedRebuilds(host.startedRebuilds())
+                  .setDisk(room.measure())
                   .setReads(TrafficMeters.reads(metrics))
                   .addAllReplicas(UndroppedNamespaces.reports(map.current(), host))
                   .addAllKeptCopies(host.keptCopies().reports(map.current()));

@@ -29,6 +29,7 @@ import java.util.Optional;
  * @param applyThreads how many replicas are applied at once
  * @param store the object store for snapshots
  * @param pool its pool; empty for the default pool, which needs no new cluster format
+ * @param minFreeDisk the free space at which writes are refused; empty for the default
  */
 public record ServerConfig(
     ProcessConfig process,
@@ -40,7 +41,8 @@ public record ServerConfig(
     StorageConfig storage,
     int applyThreads,
     Optional<StoreConfig> store,
-    String pool)
+    String pool,
+    Optional<DataSize> minFreeDisk)
     implements NodeConfig {
   /** How many replicas are applied at once where the configuration does not say. */
   public static final int USUAL_APPLY_THREADS = 2;
@@ -76,7 +78,12 @@ public record ServerConfig(
         NodeConfig.readPool(
             file,
             "the pool of servers that this server belongs to, by default the pool named default;"
-                + " it cannot change while the server holds replicas"));
+                + " it cannot change while the server holds replicas"),
+        file.size("min-free-disk", new DataSize(0), DataSize.ofGib(1 << 20))
+            .about(
+                "writes that add data to a shard are refused if all of its replicas have less free"
+                    + " disk space than this; by default a tenth of the disk, at most 1GiB")
+            .optional());
   }
 
   private static StorageConfig readStorage(Section storage) {

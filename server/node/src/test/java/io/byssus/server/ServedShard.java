@@ -12,6 +12,7 @@ import io.byssus.model.ErrorCode;
 import io.byssus.model.GrpcErrors;
 import io.byssus.model.Position;
 import io.byssus.model.ShardHash;
+import io.byssus.proto.admin.v1.DiskUsage;
 import io.byssus.proto.admin.v1.NamespaceState;
 import io.byssus.proto.internal.v1.Cluster;
 import io.byssus.proto.internal.v1.ClusterMap;
@@ -135,7 +136,7 @@ final class ServedShard implements AutoCloseable {
     loops = new EventLoops("server-io", 1);
     gets = new GetStreams(waits, metrics.registry());
     streams = Threads.pool("streams", 2);
-    feed = new ReplicaFeed(host);
+    feed = new ReplicaFeed(host, DiskUsage::getDefaultInstance);
     listener =
         GrpcListener.on(new HostPort("127.0.0.1", 0), new Readiness(), metrics.registry())
             .eventLoops(loops.group(), loops.serverChannelType())

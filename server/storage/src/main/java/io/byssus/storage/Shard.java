@@ -343,6 +343,11 @@ public final class Shard implements AutoCloseable {
     return uses.during(store.sizes().diskBytes::get);
   }
 
+  /** The bytes that are applied, but not yet in files. */
+  public long unflushedBytes() {
+    return uses.during(store.sizes().unflushedBytes::get);
+  }
+
   /** Makes everything applied so far durable. */
   public void flush() {
     uses.require();

@@ -20,6 +20,7 @@ final class StoreSizes {
   private final RocksDB db;
   private final AtomicLong changes = new AtomicLong();
   final Property memtableBytes = new Property("rocksdb.cur-size-active-mem-table");
+  final Property unflushedBytes = new Property("rocksdb.cur-size-all-mem-tables");
   final Property keys = new Property("rocksdb.estimate-num-keys");
   final Property diskBytes = new Property("rocksdb.total-sst-files-size");
 

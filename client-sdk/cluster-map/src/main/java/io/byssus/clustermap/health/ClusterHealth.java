@@ -66,6 +66,7 @@ public final class ClusterHealth {
     ClusterHealth health = new ClusterHealth(cluster, admin.nodes(), admin.shards());
     health.checkInitialisation();
     health.findings.addAll(WriteHealth.check(health.nodes));
+    health.findings.addAll(DiskHealth.check(cluster, health.nodes, health.shards));
     health.checkMembers();
     health.checkNodes();
     health.checkShards();

@@ -1,6 +1,7 @@
 package io.byssus.client.admin;
 
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * A node as the control plane sees it.
@@ -14,6 +15,7 @@ import java.util.Map;
  * @param labels from its configuration
  * @param draining whether it is being emptied, or was: it is given no replicas
  * @param unprotected whether it listens beyond loopback without enforcing TLS and permissions
+ * @param disk empty if it is down, has no data directory or runs an earlier release
  */
 public record NodeDescription(
     String id,
@@ -24,10 +26,25 @@ public record NodeDescription(
     int replicas,
     Map<String, String> labels,
     boolean draining,
-    boolean unprotected) {
+    boolean unprotected,
+    Optional<DiskUsage> disk) {
   /** Copies the map. */
   public NodeDescription {
     labels = Map.copyOf(labels);
+  }
+
+  /** A node that reports no disk. */
+  public NodeDescription(
+      String id,
+      NodeRole role,
+      String address,
+      boolean up,
+      boolean leader,
+      int replicas,
+      Map<String, String> labels,
+      boolean draining,
+      boolean unprotected) {
+    this(id, role, address, up, leader, replicas, labels, draining, unprotected, Optional.empty());
   }
 
   /** A node without unprotected ports. */

@@ -2,6 +2,7 @@ package io.byssus.controlplane.leader;
 
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.controlplane.placement.NodeReports;
+import io.byssus.proto.admin.v1.DiskUsage;
 import io.byssus.proto.internal.v1.HeartbeatRequest;
 import io.byssus.proto.internal.v1.KeptCopy;
 import io.byssus.proto.internal.v1.Node;
@@ -12,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -187,6 +189,13 @@ public final class LeaseTable {
         .flatMap(Lease::report);
   }
 
+  private synchronized long largestReplica(int shard) {
+    return leases.values().stream()
+        .flatMap(lease -> lease.report.map(report -> report.replicas.get(shard)).stream())
+        .mapToLong(replica -> replica.getDiskBytes() + replica.getUnflushedBytes())
+        .reduce(0, Math::max);
+  }
+
   /** What the nodes last reported, as of a time. */
   public NodeReports reports(long nowNanos) {
     return new NodeReports() {
@@ -205,6 +214,23 @@ public final class LeaseTable {
         return report(node, nowNanos)
             .filter(report -> report.wholeCopies.contains(shard))
             .isPresent();
+      }
+
+      @Override
+      public OptionalLong writableBytes(Node node) {
+        Optional<DiskUsage> disk = heartbeat(node, nowNanos).map(HeartbeatRequest::getDisk);
+        if (disk.isEmpty()) {
+          return OptionalLong.empty();
+        } else if (!disk.get().getError().isEmpty()) {
+          return OptionalLong.of(0);
+        }
+        return OptionalLong.of(
+            disk.get().hasWritableBytes() ? disk.get().getWritableBytes() : Long.MAX_VALUE);
+      }
+
+      @Override
+      public long shardBytes(int shard) {
+        return largestReplica(shard);
       }
     };
   }

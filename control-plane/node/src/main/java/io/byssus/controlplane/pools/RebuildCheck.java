@@ -2,6 +2,8 @@ package io.byssus.controlplane.pools;
 
 import io.byssus.clustermap.Pools;
 import io.byssus.controlplane.leader.LeaderTerm;
+import io.byssus.controlplane.placement.PoolViews;
+import io.byssus.controlplane.placement.ServerSpace;
 import io.byssus.controlplane.state.ComparisonRules;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.PoolReadiness;
@@ -78,6 +80,13 @@ final class RebuildCheck implements ReplicaCheck {
     if (shard.getReplicasList().stream()
         .noneMatch(other -> readiness.isReady(number, other) && !Pools.isOutvoted(shard, other))) {
       return Optional.of("waiting for another replica of the serving pool to be ready");
+    }
+    // The old files are kept. Once the server may have set them aside, its reports include both.
+    Optional<String> shortage =
+        new ServerSpace(PoolViews.around(state.image(), server), term.reports())
+            .shortage(number, server);
+    if (!permitted && shortage.isPresent()) {
+      return Optional.of("waiting for disk space: " + shortage.get());
     }
     return hasStore && ComparisonRules.needsSnapshot(state.catalog(), shard, Map.of(number, server))
         ? Optional.of(

@@ -1,12 +1,15 @@
 package io.byssus.controlplane.shards;
 
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.clustermap.Pools;
 import io.byssus.controlplane.leader.LeaderTerm;
 import io.byssus.controlplane.leader.Leadership;
 import io.byssus.controlplane.placement.PoolViews;
 import io.byssus.controlplane.placement.Rebalancer;
+import io.byssus.controlplane.placement.ServerSpace;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.OperationKind;
+import io.byssus.model.ByssusException;
 import io.byssus.proto.admin.v1.DrainNodeRequest;
 import io.byssus.proto.admin.v1.DrainNodeResponse;
 import io.byssus.proto.admin.v1.MoveShardRequest;
@@ -26,6 +29,7 @@ import io.byssus.proto.operations.v1.Operation;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** What administrators ask of the placement of shards: operations that the leader does itself. */
 public final class PlacementAdmin {
@@ -38,6 +42,7 @@ public final class PlacementAdmin {
   }
 
   public MoveShardResponse move(MoveShardRequest request) {
+    requireSpace(request.getShard(), request.getToNode());
     Map<String, String> arguments =
         Map.of(
             "shard",
@@ -49,6 +54,25 @@ public final class PlacementAdmin {
     return MoveShardResponse.newBuilder()
         .setOperation(start(OperationKind.MOVE_SHARD, arguments))
         .build();
+  }
+
+  /** A target that holds the shard passes, because the request may repeat a running move. */
+  private void requireSpace(int shard, String target) {
+    LeaderTerm term = leadership.term();
+    ClusterImage image = term.state().image();
+    ServerSpace space = new ServerSpace(PoolViews.around(image, target), term.reports());
+    Optional<String> shortage =
+        image
+            .shard(shard)
+            .filter(assignment -> !Pools.holders(assignment).contains(target))
+            .flatMap(assignment -> space.shortage(shard, target));
+    if (shortage.isPresent()) {
+      throw ByssusException.invalid(
+          "to_node",
+          "must have disk space for the replica: "
+              + shortage.get()
+              + "; choose another server ('byssus admin nodes' shows the free space)");
+    }
   }
 
   public DrainNodeResponse drain(DrainNodeRequest request) {

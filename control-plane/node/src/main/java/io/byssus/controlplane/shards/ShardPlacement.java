@@ -111,7 +111,12 @@ public final class ShardPlacement implements LeaderTask {
 
   /** What a rebalance would move. */
   synchronized List<Rebalancer.Move> rebalancing(ClusterImage image, int atMost) {
-    return Rebalancer.plan(PoolViews.serving(image), loads, givenUp(Pools.serving(image)), atMost);
+    return Rebalancer.plan(
+        PoolViews.serving(image),
+        loads,
+        givenUp(Pools.serving(image)),
+        leases.reports(nanos.getAsLong()),
+        atMost);
   }
 
   /** The commands that end the placement operations that are over, without their times. */
@@ -129,12 +134,13 @@ public final class ShardPlacement implements LeaderTask {
 
   /** The command that ends a running placement operation, if it is over. */
   synchronized Optional<ControlCommand> end(ClusterImage image, Operation operation) {
+    NodeReports reports = leases.reports(nanos.getAsLong());
     return ClusterOperations.end(
             image,
-            leases.reports(nanos.getAsLong()),
+            reports,
             () ->
                 PlacementPlanner.isBalanced(
-                    PoolViews.serving(image), loads, givenUp(Pools.serving(image))),
+                    PoolViews.serving(image), loads, givenUp(Pools.serving(image)), reports),
             operation)
         .map(end -> end.toBuilder().setId(operation.getId()))
         .map(end -> ControlCommand.newBuilder().setEndOperation(end).build());

@@ -27,6 +27,7 @@ import java.util.stream.Stream;
  *       different racks (label {@code rack}), where there are as many.
  *   <li>A replica whose server has been down for {@code replaceAfter} while somebody watched is
  *       built elsewhere, and stays listed until that one is ready.
+ *   <li>No server gets a replica that would fill its disk; see {@link ServerSpace}.
  *   <li>Where all shards have what they need, replicas move until servers are balanced; see {@link
  *       Rebalancer}.
  * </ul>
@@ -85,11 +86,14 @@ public final class PlacementPlanner {
       return List.of();
     }
     ServerLoads loads = ServerLoads.of(image, () -> unready(image, view.reports()));
-    List<PlannedShard> plan = placeMissing(image, cluster.get(), loads);
+    List<PlannedShard> plan = placeMissing(image, cluster.get(), loads, view.reports());
     ShardReconciler reconciler =
         new ShardReconciler(
             image, view.reports(), view.givenUp(), id -> isLost(image, id, view), loads);
-    image.shards().forEach(shard -> reconciler.step(shard).ifPresent(plan::add));
+    // One plan has one account of the servers' space.
+    if (plan.isEmpty()) {
+      image.shards().forEach(shard -> reconciler.step(shard).ifPresent(plan::add));
+    }
     if (plan.isEmpty() && image.format() >= FORMAT_OF_MARKS) {
       plan.addAll(balance(image, loads, view));
     }
@@ -110,7 +114,8 @@ public final class PlacementPlanner {
       return plan;
     }
     boolean asked = view.balancing() == Balancing.ASKED;
-    for (Rebalancer.Move move : Rebalancer.next(image, view.load(), view.givenUp(), asked)) {
+    for (Rebalancer.Move move :
+        Rebalancer.next(image, view.load(), view.givenUp(), view.reports(), asked)) {
       if (!loads.isBusy(move.to())) {
         loads.builds(move.to());
         image
@@ -166,13 +171,14 @@ public final class PlacementPlanner {
 
   /** Whether no shard is on its way, and none would stand better elsewhere. */
   public static boolean isBalanced(
-      ClusterImage image, IntToDoubleFunction load, GivenUpBuilds givenUp) {
+      ClusterImage image, IntToDoubleFunction load, GivenUpBuilds givenUp, NodeReports reports) {
     return image.shards().stream().allMatch(shard -> shard.getLeavingCount() == 0)
-        && Rebalancer.plan(image, load, givenUp, 1).isEmpty();
+        && new ServerSpace(image, reports).isKnown()
+        && Rebalancer.plan(image, load, givenUp, reports, 1).isEmpty();
   }
 
   private static List<PlannedShard> placeMissing(
-      ClusterImage image, Cluster cluster, ServerLoads loads) {
+      ClusterImage image, Cluster cluster, ServerLoads loads, NodeReports reports) {
     int missing = cluster.getShardCount() - image.shards().size();
     // A first placement that was cut short goes on with as few servers as can hold a shard.
     int needed =
@@ -183,18 +189,33 @@ public final class PlacementPlanner {
     if (missing == 0 || loads.servers() < needed) {
       return placed;
     }
+    ServerSpace space = new ServerSpace(image, reports);
     for (int number = 0; number < cluster.getShardCount(); number++) {
       if (image.shard(number).isEmpty()) {
         List<String> replicas = new ArrayList<>();
         while (replicas.size() < image.replicasWanted()) {
-          String next = loads.first(number, replicas).orElseThrow();
-          loads.holds(next);
-          replicas.add(next);
+          Optional<String> next = firstServer(number, replicas, loads, space);
+          if (next.isEmpty()) {
+            return placed;
+          }
+          loads.holds(next.get());
+          space.take(number, next.get());
+          replicas.add(next.get());
         }
         placed.add(PlannedShard.newBuilder().setShard(number).addAllReplicas(replicas).build());
       }
     }
     return placed;
+  }
+
+  /** An empty shard fills no disk, so it takes a full server if there is no other. */
+  private static Optional<String> firstServer(
+      int shard, List<String> holders, ServerLoads loads, ServerSpace space) {
+    return space.bytes(shard) > 0
+        ? loads.first(shard, holders, id -> !space.fits(shard, id))
+        : loads
+            .first(shard, holders, space::isFull)
+            .or(() -> loads.first(shard, holders, id -> false));
   }
 
   private boolean isLost(ClusterImage image, String nodeId, View view) {

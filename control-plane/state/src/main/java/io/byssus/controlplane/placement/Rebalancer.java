@@ -46,6 +46,7 @@ public final class Rebalancer {
   private final List<Replicas> movable = new ArrayList<>();
   private final int underWay;
   private final GivenUpBuilds givenUp;
+  private final ServerSpace space;
 
   /** A replica goes from one server to another. */
   public record Move(int shard, String from, String to) {}
@@ -59,8 +60,10 @@ public final class Rebalancer {
 
   private record Step(Replicas replicas, int from, int to) {}
 
-  private Rebalancer(ClusterImage image, IntToDoubleFunction load, GivenUpBuilds givenUp) {
+  private Rebalancer(
+      ClusterImage image, IntToDoubleFunction load, GivenUpBuilds givenUp, NodeReports reports) {
     this.givenUp = givenUp;
+    this.space = new ServerSpace(image, reports);
     servers =
         image.nodes().stream()
             .filter(node -> node.getRole() == NodeRole.SERVER)
@@ -102,15 +105,23 @@ public final class Rebalancer {
    * @param asked whether somebody asked for it; else it begins only where there is much to gain
    */
   static List<Move> next(
-      ClusterImage image, IntToDoubleFunction load, GivenUpBuilds givenUp, boolean asked) {
-    Rebalancer rebalancer = new Rebalancer(image, load, givenUp);
+      ClusterImage image,
+      IntToDoubleFunction load,
+      GivenUpBuilds givenUp,
+      NodeReports reports,
+      boolean asked) {
+    Rebalancer rebalancer = new Rebalancer(image, load, givenUp, reports);
     return rebalancer.moves(asked || rebalancer.underWay > 0, MOST_MOVES - rebalancer.underWay);
   }
 
   /** All moves that it takes until nothing is left to be gained, at most so many. */
   public static List<Move> plan(
-      ClusterImage image, IntToDoubleFunction load, GivenUpBuilds givenUp, int atMost) {
-    return new Rebalancer(image, load, givenUp).moves(true, atMost);
+      ClusterImage image,
+      IntToDoubleFunction load,
+      GivenUpBuilds givenUp,
+      NodeReports reports,
+      int atMost) {
+    return new Rebalancer(image, load, givenUp, reports).moves(true, atMost);
   }
 
   private List<Move> moves(boolean begun, int atMost) {
@@ -124,6 +135,7 @@ public final class Rebalancer {
       Step step = best.get();
       used[step.from] -= step.replicas.weight;
       used[step.to] += step.replicas.weight;
+      space.take(step.replicas.shard, id(step.to));
       movable.remove(step.replicas);
       moves.add(new Move(step.replicas.shard, id(step.from), id(step.to)));
     }
@@ -171,7 +183,9 @@ public final class Rebalancer {
 
   /** Never two replicas on a server, never fewer zones, and never fewer racks in as many zones. */
   private boolean allowed(Replicas replicas, int from, int to) {
-    if (replicas.standOn(to) || givenUp.contains(replicas.shard, id(to))) {
+    if (replicas.standOn(to)
+        || givenUp.contains(replicas.shard, id(to))
+        || !space.fits(replicas.shard, id(to))) {
       return false;
     }
     int zones = crowd(replicas, from, to, "zone") - crowd(replicas, from, from, "zone");

@@ -102,8 +102,8 @@ final class ServerLoads {
   }
 
   /** The server for one more replica of a shard that is placed for the first time. */
-  Optional<String> first(int shard, Collection<String> holders) {
-    return best(shard, holders, server -> false);
+  Optional<String> first(int shard, Collection<String> holders, Predicate<String> excluded) {
+    return best(shard, holders, server -> excluded.test(server.id));
   }
 
   /**

@@ -23,6 +23,7 @@ final class ShardReconciler {
   private final GivenUpBuilds givenUp;
   private final Predicate<String> lost;
   private final ServerLoads loads;
+  private final ServerSpace space;
   private final boolean heardAll;
 
   /**
@@ -42,6 +43,7 @@ final class ShardReconciler {
     this.givenUp = givenUp;
     this.lost = lost;
     this.loads = loads;
+    this.space = new ServerSpace(image, reports);
     this.heardAll =
         servers().stream().filter(Node::getUp).allMatch(s -> reports.mapRevision(s).isPresent());
   }
@@ -99,8 +101,12 @@ final class ShardReconciler {
     if (isFull(now)) {
       return Optional.empty();
     }
+    int shard = now.getShard();
     return loads
-        .next(now.getShard(), now.getReplicasList(), id -> givenUp.contains(now.getShard(), id))
+        .next(
+            shard,
+            now.getReplicasList(),
+            id -> givenUp.contains(shard, id) || !space.fits(shard, id))
         .map(server -> add(now, server));
   }
 
@@ -128,6 +134,7 @@ final class ShardReconciler {
 
   private PlannedShard add(ShardAssignment now, String server) {
     loads.builds(server);
+    space.take(now.getShard(), server);
     return ShardSteps.add(now, server);
   }
 

@@ -4,6 +4,7 @@ import io.byssus.clustermap.ClusterImage;
 import io.byssus.clustermap.Pools;
 import io.byssus.controlplane.placement.NodeReports;
 import io.byssus.controlplane.placement.PlacementPlanner;
+import io.byssus.controlplane.placement.ServerSpace;
 import io.byssus.proto.admin.v1.ReplicaState;
 import io.byssus.proto.internal.v1.Node;
 import io.byssus.proto.internal.v1.ReplicaReport;
@@ -45,6 +46,7 @@ public final class ClusterProgress {
       default -> {}
     }
     obstacle(image, reports, operation)
+        .or(() -> shortage(image, reports, operation))
         .ifPresent(
             why ->
                 progress.setStep(
@@ -106,6 +108,17 @@ public final class ClusterProgress {
       }
     }
     return Optional.empty();
+  }
+
+  /** Names a shard that needs another replica, for which no server has disk space. */
+  private static Optional<String> shortage(
+      ClusterImage image, NodeReports reports, Operation operation) {
+    ServerSpace space = new ServerSpace(image, reports);
+    return image.shards().stream()
+        .filter(shard -> involves(operation, shard))
+        .flatMap(shard -> space.shortage(shard).stream())
+        .findFirst()
+        .map(why -> "waiting for disk space: " + why);
   }
 
   private static boolean involves(Operation operation, ShardAssignment shard) {

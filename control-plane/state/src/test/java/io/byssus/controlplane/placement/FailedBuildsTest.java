@@ -169,12 +169,14 @@ class FailedBuildsTest {
                     MapChange.newBuilder()
                         .setShard(ShardAssignment.newBuilder().setShard(1).addReplicas("old"))
                         .build()));
-    List<Rebalancer.Move> before = Rebalancer.plan(image, shard -> 1 - shard, givenUp, 9);
+    List<Rebalancer.Move> before =
+        Rebalancer.plan(image, shard -> 1 - shard, givenUp, new SpaceReports(), 9);
     assertEquals(List.of(new Rebalancer.Move(0, "old", "new")), before);
     for (int i = 0; i < 4; i++) {
       look(building(1_000));
     }
-    List<Rebalancer.Move> after = Rebalancer.plan(image, shard -> 1 - shard, givenUp, 9);
+    List<Rebalancer.Move> after =
+        Rebalancer.plan(image, shard -> 1 - shard, givenUp, new SpaceReports(), 9);
     assertEquals(List.of(new Rebalancer.Move(1, "old", "new")), after);
   }
 

@@ -88,7 +88,8 @@ class GivenUpBuildsTest {
     IntStream.range(0, 4).forEach(number -> map.addShards(shard(number, List.of("s0"))));
     assertEquals(
         List.of(1, 2),
-        Rebalancer.plan(ClusterImage.of(map.build()), shard -> 0, givenUp, 9).stream()
+        Rebalancer.plan(ClusterImage.of(map.build()), shard -> 0, givenUp, new SpaceReports(), 9)
+            .stream()
             .map(Rebalancer.Move::shard)
             .toList());
   }

@@ -86,8 +86,12 @@ class RebalancerTest {
   void aPlanIsSoundAndASecondOneIsEmpty(@ForAll long seed) {
     Chance cluster = new Chance(seed);
     ClusterImage before = cluster.image();
-    List<Rebalancer.Move> plan = Rebalancer.plan(before, shard -> cluster.loads[shard], NONE, ALL);
-    assertEquals(plan, Rebalancer.plan(cluster.image(), shard -> cluster.loads[shard], NONE, ALL));
+    List<Rebalancer.Move> plan =
+        Rebalancer.plan(before, shard -> cluster.loads[shard], NONE, new SpaceReports(), ALL);
+    assertEquals(
+        plan,
+        Rebalancer.plan(
+            cluster.image(), shard -> cluster.loads[shard], NONE, new SpaceReports(), ALL));
     for (Rebalancer.Move move : plan) {
       Set<String> holders =
           Set.copyOf(cluster.image().shard(move.shard()).orElseThrow().getReplicasList());
@@ -113,7 +117,7 @@ class RebalancerTest {
       map.addShards(ShardAssignment.newBuilder().setShard(shard).addReplicas("s" + shard % 3));
     }
     List<Rebalancer.Move> plan =
-        Rebalancer.plan(ClusterImage.of(map.build()), shard -> 0, NONE, ALL);
+        Rebalancer.plan(ClusterImage.of(map.build()), shard -> 0, NONE, new SpaceReports(), ALL);
     assertTrue(plan.stream().allMatch(move -> move.to().equals("s3")), plan.toString());
     Map<String, Long> gone =
         plan.stream().collect(Collectors.groupingBy(Rebalancer.Move::from, Collectors.counting()));
@@ -135,6 +139,8 @@ class RebalancerTest {
       noise.put(shard, 3 * random.nextDouble());
       map.addShards(ShardAssignment.newBuilder().setShard(shard).addReplicas("s" + shard % 4));
     }
-    assertEquals(List.of(), Rebalancer.next(ClusterImage.of(map.build()), noise::get, NONE, false));
+    assertEquals(
+        List.of(),
+        Rebalancer.next(ClusterImage.of(map.build()), noise::get, NONE, new SpaceReports(), false));
   }
 }

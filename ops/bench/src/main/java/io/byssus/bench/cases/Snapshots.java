@@ -12,7 +12,7 @@ import io.byssus.bench.stage.Once;
 import io.byssus.bench.stage.Overwrites;
 import io.byssus.bench.stage.Stage;
 import io.byssus.bench.stage.StoredObjects;
-import io.byssus.cli.text.ByteCount;
+import io.byssus.model.ByteCount;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

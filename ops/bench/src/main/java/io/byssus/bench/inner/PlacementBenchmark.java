@@ -90,7 +90,12 @@ public class PlacementBenchmark {
   /** All moves that give a new server its part. */
   @Benchmark
   public List<Rebalancer.Move> newServer() {
-    return Rebalancer.plan(withNewServer, shard -> 0, new GivenUpBuilds(), Integer.MAX_VALUE);
+    return Rebalancer.plan(
+        withNewServer,
+        shard -> 0,
+        new GivenUpBuilds(),
+        new Ready(withNewServer),
+        Integer.MAX_VALUE);
   }
 
   /** Every replica is at the log's end. */

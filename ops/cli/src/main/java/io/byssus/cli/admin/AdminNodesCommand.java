@@ -7,9 +7,13 @@ import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
 import io.byssus.cli.text.Table;
 import io.byssus.client.ByssusClient;
+import io.byssus.client.admin.DiskUsage;
 import io.byssus.client.admin.NodeDescription;
+import io.byssus.clustermap.health.DiskHealth;
+import io.byssus.model.ByteCount;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -18,7 +22,10 @@ import picocli.CommandLine.Mixin;
 /** {@code byssus admin nodes}: the cluster's processes. */
 @Command(
     name = "nodes",
-    description = {"Lists control-plane members, servers, dispatchers and replayers."})
+    description = {
+      "Lists control-plane members, servers, dispatchers and replayers, with the free space of"
+          + " their disks."
+    })
 final class AdminNodesCommand extends ClientCommand {
 
   @Mixin private Output output;
@@ -26,9 +33,32 @@ final class AdminNodesCommand extends ClientCommand {
   @Override
   protected int run(ByssusClient client) {
     List<NodeDescription> nodes = client.admin().listNodes();
-    Table table = new Table("NODE", "ROLE", "ADDRESS", "STATE", ">REPLICAS", "LABELS");
+    Table table =
+        new Table(
+            "NODE",
+            "ROLE",
+            "ADDRESS",
+            "STATE",
+            ">REPLICAS",
+            ">USED",
+            ">FREE",
+            ">FULL IN",
+            "LABELS");
     for (NodeDescription node : nodes) {
-      table.row(node.id(), role(node), node.address(), state(node), node.replicas(), labels(node));
+      Optional<DiskUsage> disk = node.disk().filter(usage -> usage.totalBytes() > 0);
+      table.row(
+          node.id(),
+          role(node),
+          node.address(),
+          state(node),
+          node.replicas(),
+          disk.map(usage -> DiskHealth.percentUsed(usage.freeBytes(), usage.totalBytes()) + "%")
+              .orElse("-"),
+          disk.map(usage -> ByteCount.show(usage.freeBytes())).orElse("-"),
+          disk.flatMap(DiskUsage::fullIn)
+              .map(span -> DiskHealth.roughly(span.toSeconds()))
+              .orElse("-"),
+          labels(node));
     }
     output.print(streams, nodes, AdminNodesCommand::json, table, "no nodes");
     return ExitCodes.OK;
@@ -41,7 +71,15 @@ final class AdminNodesCommand extends ClientCommand {
   private static String state(NodeDescription node) {
     return (node.up() ? "up" : "down")
         + (node.leader() ? ", leader" : "")
-        + (node.draining() ? ", draining" : "");
+        + (node.draining() ? ", draining" : "")
+        + node.disk().map(AdminNodesCommand::state).orElse("");
+  }
+
+  private static String state(DiskUsage disk) {
+    if (!disk.error().isEmpty()) {
+      return ", disk failed";
+    }
+    return disk.writableBytes().orElse(1) == 0 ? ", disk full" : "";
   }
 
   private static String labels(NodeDescription node) {
@@ -62,6 +100,18 @@ final class AdminNodesCommand extends ClientCommand {
     object.put("draining", node.draining());
     ObjectNode labels = object.putObject("labels");
     new TreeMap<>(node.labels()).forEach(labels::put);
+    node.disk().ifPresent(disk -> addDisk(object.putObject("disk"), disk));
     return object;
+  }
+
+  private static void addDisk(ObjectNode object, DiskUsage disk) {
+    object.put("path", disk.path());
+    object.put("total_bytes", disk.totalBytes());
+    object.put("free_bytes", disk.freeBytes());
+    disk.fullIn().ifPresent(span -> object.put("full_in_seconds", span.toSeconds()));
+    disk.writableBytes().ifPresent(bytes -> object.put("writable_bytes", bytes));
+    if (!disk.error().isEmpty()) {
+      object.put("error", disk.error());
+    }
   }
 }

@@ -1,9 +1,9 @@
 package io.byssus.cli.admin;
 
 import io.byssus.cli.core.TransferProgress;
-import io.byssus.cli.text.ByteCount;
 import io.byssus.client.backups.BackupDescription;
 import io.byssus.client.backups.BackupStatus;
+import io.byssus.model.ByteCount;
 import io.byssus.runtime.config.DurationText;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;

@@ -2,9 +2,9 @@ package io.byssus.cli.operations;
 
 import io.byssus.cli.core.Streams;
 import io.byssus.cli.core.TransferProgress;
-import io.byssus.cli.text.ByteCount;
 import io.byssus.client.operations.OperationDescription;
 import io.byssus.client.operations.OperationProgress;
+import io.byssus.model.ByteCount;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.function.LongFunction;

@@ -2,6 +2,7 @@ package io.byssus.client.internal.admin;
 
 import io.byssus.client.admin.ClusterDescription;
 import io.byssus.client.admin.ClusterSettings;
+import io.byssus.client.admin.DiskUsage;
 import io.byssus.client.admin.NodeDescription;
 import io.byssus.client.admin.NodeRole;
 import io.byssus.client.admin.PoolDescription;
@@ -22,8 +23,10 @@ import io.byssus.proto.admin.v1.PlanRebalanceResponse;
 import io.byssus.proto.admin.v1.RepairTopicsRequest;
 import io.byssus.proto.admin.v1.SetQuotaRequest;
 import io.byssus.proto.admin.v1.TopicSelection;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Between the messages of the admin API and the values that users see. */
 public final class AdminCodec {
@@ -65,7 +68,20 @@ public final class AdminCodec {
         node.getReplicas(),
         node.getLabelsMap(),
         node.getDraining(),
-        node.getUnprotected());
+        node.getUnprotected(),
+        node.hasDisk() ? Optional.of(disk(node.getDisk())) : Optional.empty());
+  }
+
+  private static DiskUsage disk(io.byssus.proto.admin.v1.DiskUsage disk) {
+    return new DiskUsage(
+        disk.getPath(),
+        disk.getTotalBytes(),
+        disk.getFreeBytes(),
+        disk.hasFullInSeconds()
+            ? Optional.of(Duration.ofSeconds(disk.getFullInSeconds()))
+            : Optional.empty(),
+        disk.hasWritableBytes() ? OptionalLong.of(disk.getWritableBytes()) : OptionalLong.empty(),
+        disk.getError());
   }
 
   private static NodeRole role(io.byssus.proto.admin.v1.NodeRole role) {

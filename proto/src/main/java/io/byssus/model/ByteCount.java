@@ -1,4 +1,4 @@
-package io.byssus.cli.text;
+package io.byssus.model;
 
 import java.util.List;
 import java.util.Locale;
