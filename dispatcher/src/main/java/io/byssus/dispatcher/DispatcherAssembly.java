@@ -280,6 +280,7 @@ final class DispatcherAssembly implements NodeRuntime.Assembly {
         List.of(
             admin,
             new StatusService(leader, admin, definitions, isolation),
+            new SpaceService(leader, map::current, channels),
             tails,
             () -> Rpcs.of(BackupServiceGrpc.getServiceDescriptor()).forwardRest(leader),
             () -> Rpcs.of(MemberServiceGrpc.getServiceDescriptor()).forwardRest(leader),

@@ -74,6 +74,9 @@ public final class Formats {
   /** The first format in which every kind with results can have the limit {@code maxStaleness}. */
   public static final int STALENESS_LIMITS = 5;
 
+  /** Namespaces can be purged, and a halted replica discards them before their drop. */
+  public static final int PURGES = 5;
+
   /** The highest format that this release reads, and writes once the cluster has reached it. */
   public static final int HIGHEST = 5;
 

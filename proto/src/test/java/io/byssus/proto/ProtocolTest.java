@@ -18,6 +18,7 @@ import io.byssus.proto.admin.v1.DisksProto;
 import io.byssus.proto.admin.v1.MembersProto;
 import io.byssus.proto.admin.v1.PoolsProto;
 import io.byssus.proto.admin.v1.ReplaceProto;
+import io.byssus.proto.admin.v1.SpaceProto;
 import io.byssus.proto.admin.v1.StatusProto;
 import io.byssus.proto.changes.v1.ChangesProto;
 import io.byssus.proto.definitions.v1.DefinitionsProto;
@@ -30,6 +31,7 @@ import io.byssus.proto.internal.v1.ControlStateProto;
 import io.byssus.proto.internal.v1.DefinitionStoreProto;
 import io.byssus.proto.internal.v1.FormatsProto;
 import io.byssus.proto.internal.v1.GroupProto;
+import io.byssus.proto.internal.v1.InternalSpaceProto;
 import io.byssus.proto.internal.v1.OperationStoreProto;
 import io.byssus.proto.internal.v1.PageTokenProto;
 import io.byssus.proto.internal.v1.PolicyProto;
@@ -102,6 +104,8 @@ class ProtocolTest {
           ShardProto.getDescriptor(),
           SignalsProto.getDescriptor(),
           SleepProto.getDescriptor(),
+          SpaceProto.getDescriptor(),
+          InternalSpaceProto.getDescriptor(),
           SubscriptionCursorProto.getDescriptor(),
           KvProto.getDescriptor(),
           LogProto.getDescriptor(),

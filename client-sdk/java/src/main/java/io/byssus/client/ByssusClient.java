@@ -239,6 +239,11 @@ public final class ByssusClient implements AutoCloseable {
     return new LoadsClient(this, adminDeadline);
   }
 
+  /** The disk space of servers: what uses it, purges and compactions. */
+  public SpaceClient space() {
+    return new SpaceClient(this, adminDeadline);
+  }
+
   /** Pools of servers, and the comparison of replicas. */
   public PoolsClient pools() {
     return new PoolsClient(this, adminDeadline);

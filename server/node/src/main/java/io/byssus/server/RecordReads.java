@@ -161,9 +161,9 @@ final class RecordReads {
   private static Optional<SizeEstimate> size(Shard shard, NamespaceSizesRequest request) {
     try {
       if (request.getReclaim()) {
-        shard.reclaimSpace(request.getNamespaceId());
+        shard.space().reclaim(request.getNamespaceId());
       }
-      return Optional.of(shard.namespaceSize(request.getNamespaceId()));
+      return Optional.of(shard.space().namespaceSize(request.getNamespaceId()));
     } catch (ByssusException e) {
       // Closed this moment: it is not held any more.
       return Optional.empty();

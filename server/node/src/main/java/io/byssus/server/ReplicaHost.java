@@ -57,6 +57,7 @@ final class ReplicaHost implements AutoCloseable {
   private final ReplicaMetrics metrics;
   private final KeptCopies keptCopies;
   private final StorageRetries retries;
+  final Rescues rescues;
   private final Optional<SnapshotInstaller> installer;
   private final Set<Replica> flushed = ConcurrentHashMap.newKeySet();
   private final Set<Integer> discarded = ConcurrentHashMap.newKeySet();
@@ -91,7 +92,8 @@ final class ReplicaHost implements AutoCloseable {
     this.metrics = metrics;
     this.installer = installer;
     this.keptCopies = new KeptCopies(shards, ElapsedClock.OF_PROCESS);
-    this.retries = new StorageRetries(shards, ElapsedClock.OF_PROCESS);
+    this.rescues = new Rescues(shards, storage);
+    this.retries = new StorageRetries(shards, rescues, ElapsedClock.OF_PROCESS);
   }
 
   String nodeId() {
@@ -199,9 +201,8 @@ final class ReplicaHost implements AutoCloseable {
       open(assignment, map, false, () -> {});
     } else if (discarded.remove(number) && held.state() == ReplicaState.HALTED) {
       open(assignment, map, true, () -> ShardDirectories.setAside(directory(number)));
-    } else if (retries.isDue(held)) {
-      log.info("Opening a replica again after a storage failure: shard={}", number);
-      open(assignment, map, true, () -> {});
+    } else if (retries.isDue(held, map)) {
+      open(assignment, map, true, () -> rescues.startIfWanted(identity(map, number), map));
     } else {
       held.epoch(assignment.getEpoch());
       result.flatMap(SnapshotInstaller.Result::failure).ifPresent(why -> why.halt(held));
@@ -245,6 +246,7 @@ final class ReplicaHost implements AutoCloseable {
         return;
       }
       replica.opened(Shard.open(directory, identity(map, number), incarnation(map), storage));
+      rescues.opened(replica);
       replayer.start(replica);
     } catch (ReplayHaltedException e) {
       if (asked.isPresent() && e.reason() == HaltReason.LOG_NOT_OURS && incarnation(map) > 1) {
@@ -297,6 +299,7 @@ final class ReplicaHost implements AutoCloseable {
     replayer.stop(replica.shard()).join();
     metrics.remove(replica);
     flushed.remove(replica);
+    rescues.end(replica.shard());
     installer.ifPresent(each -> each.cancel(replica.shard()));
     try {
       replica.close();

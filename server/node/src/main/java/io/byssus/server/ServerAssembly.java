@@ -96,6 +96,7 @@ final class ServerAssembly implements NodeRuntime.Assembly {
                 config.applyThreads(),
                 new ReplicaMetrics(metrics, storage),
                 Optional.of(installer)));
+    SpaceLoop space = node.closeAtStop("space", new SpaceLoop(host).start());
     SnapshotLoop snapshots =
         node.closeAtStop(
             "snapshots",
@@ -175,6 +176,7 @@ final class ServerAssembly implements NodeRuntime.Assembly {
                             loops::here,
                             feed,
                             streams)))
+                .service(new ServerSpaceService(data.path(), map::current, host, storage, space))
                 .onEventLoop(ShardServiceGrpc.getGetMethod())
                 .onEventLoop(ShardServiceGrpc.getGetStreamMethod())
                 .endless(ShardServiceGrpc.getGetStreamMethod())

@@ -126,9 +126,14 @@ final class SnapshotLoop implements AutoCloseable {
     }
   }
 
-  /** Whether the replica holds every write that was acknowledged before the task arrived. */
+  /**
+   * Whether the replica holds every write that was acknowledged before the task arrived. A restore
+   * to a time before the drop of a discarded namespace must find an earlier snapshot.
+   */
   private static boolean hasReachedEnd(Replica replica, long requestNanos) throws IOException {
-    if (replica.isWhole() && replica.atEndNanos() - requestNanos >= 0) {
+    if (replica.isWhole()
+        && replica.atEndNanos() - requestNanos >= 0
+        && replica.open().space().discarded().isEmpty()) {
       return true;
     }
     if (ElapsedClock.OF_PROCESS.getAsLong() - requestNanos > LOG_END_TIMEOUT.toNanos()) {

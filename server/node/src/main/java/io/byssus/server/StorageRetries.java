@@ -6,6 +6,7 @@ import static java.nio.file.StandardOpenOption.DSYNC;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.byssus.clustermap.Backoff;
+import io.byssus.clustermap.ClusterImage;
 import io.byssus.wal.HaltReason;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,7 +22,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Decides when a replica that halted because its storage failed is opened again: after a back-off,
  * and only if its directory accepts a write. A replica therefore resumes by itself when a full disk
- * has space again. Not thread-safe.
+ * has space again. It is opened at once for one of the {@link Rescues}, and after it. Not
+ * thread-safe.
  */
 final class StorageRetries {
   private static final Logger log = LoggerFactory.getLogger(StorageRetries.class);
@@ -36,22 +38,31 @@ final class StorageRetries {
   }
 
   private final Path shards;
+  private final Rescues rescues;
   private final LongSupplier nanoTime;
   private final Map<Integer, Retry> retries = new HashMap<>();
 
-  StorageRetries(Path shards, LongSupplier nanoTime) {
+  StorageRetries(Path shards, Rescues rescues, LongSupplier nanoTime) {
+    this.rescues = rescues;
     this.shards = shards;
     this.nanoTime = nanoTime;
   }
 
   /** Whether to open the replica again now. Call it periodically until it has caught up. */
-  boolean isDue(Replica replica) {
+  boolean isDue(Replica replica, ClusterImage map) {
     long now = nanoTime.getAsLong();
-    if (!replica.haltReason().orElse("").startsWith(HaltReason.STORAGE_FAILED.name())) {
+    if (!hasFailed(replica)) {
       retries.computeIfPresent(
           replica.shard(),
           (shard, last) -> now - last.dueNanos > MAX_DELAY.toNanos() ? null : last);
       return false;
+    }
+    if (rescues.isRunning(replica.shard())) {
+      return rescues.haveEnded();
+    }
+    if (rescues.isWanted(replica.shard(), map)) {
+      retries.remove(replica.shard());
+      return true;
     }
     Retry retry = retries.computeIfAbsent(replica.shard(), shard -> new Retry());
     if (!retry.scheduled) {
@@ -61,6 +72,7 @@ final class StorageRetries {
     if (now - retry.dueNanos < 0) {
       return false;
     }
+    rescues.retryIfFailed(replica.shard());
     // A directory that vanished under an open replica is left to the operator, not built again.
     boolean wasOpen = replica.shardIfOpen().isPresent();
     if (!acceptsWrites(wasOpen ? shards.resolve(Integer.toString(replica.shard())) : shards)) {
@@ -69,6 +81,11 @@ final class StorageRetries {
     }
     retry.scheduled = false;
     return true;
+  }
+
+  /** Whether a replica has halted because its storage failed. */
+  static boolean hasFailed(Replica replica) {
+    return replica.haltReason().orElse("").startsWith(HaltReason.STORAGE_FAILED.name());
   }
 
   private static boolean acceptsWrites(Path directory) {

@@ -42,7 +42,7 @@ final class ChangeTable {
   void load(NamespaceTable namespaces, long clockMillis) {
     for (int id : namespaces.ids()) {
       long retention = namespaces.get(id).rules().getChangeRetentionMs();
-      if (retention != 0) {
+      if (retention != 0 && !namespaces.isDiscarded(id)) {
         ChangeWindow window = ChangeWindow.decode(store.get(ShardKeys.window(id)));
         writers.put(id, new ChangeWriter(id, window, clockMillis, store, batch, index));
         retain(id, retention);

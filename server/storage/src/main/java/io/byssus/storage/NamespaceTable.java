@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class NamespaceTable {
   private final Map<Integer, ShardNamespace> namespaces = new HashMap<>();
   private final Set<Integer> dropped = new HashSet<>();
+  private final Set<Integer> discarded = new HashSet<>();
   private final VersionBounds bounds;
   private Set<Integer> ids = Set.of();
 
@@ -30,8 +31,15 @@ final class NamespaceTable {
           namespaces.put(namespace.id(), namespace);
         });
     ids = Set.copyOf(namespaces.keySet());
-    store.forEach(
-        ShardKeys.DROPPED_PREFIX, (key, value) -> dropped.add(ByteBuffer.wrap(key).getInt(2)));
+    dropped.addAll(ids(store, ShardKeys.DROPPED_PREFIX));
+    discarded.addAll(ids(store, ShardKeys.DISCARDED_PREFIX));
+  }
+
+  /** The ids in the keys with a prefix. */
+  static Set<Integer> ids(ShardStore store, byte[] prefix) {
+    Set<Integer> found = new HashSet<>();
+    store.forEach(prefix, (key, value) -> found.add(ByteBuffer.wrap(key).getInt(prefix.length)));
+    return found;
   }
 
   /** Whether a shard has never known a namespace, without which nothing is written. */
@@ -86,6 +94,9 @@ final class NamespaceTable {
     bounds.remove(namespaceId, batch);
     ids = Set.copyOf(namespaces.keySet());
     batch.delete(ShardKeys.rules(namespaceId));
+    if (discarded.remove(namespaceId)) {
+      batch.delete(ShardKeys.discarded(namespaceId));
+    }
     if (dropped.add(namespaceId)) {
       batch.put(ShardKeys.dropped(namespaceId), new byte[0]);
     }
@@ -93,6 +104,11 @@ final class NamespaceTable {
 
   boolean isDropped(int namespaceId) {
     return dropped.contains(namespaceId);
+  }
+
+  /** Whether a {@link ShardRescue} has emptied the namespace, so that nothing of it is stored. */
+  boolean isDiscarded(int namespaceId) {
+    return !discarded.isEmpty() && discarded.contains(namespaceId);
   }
 
   /** Whether the shard knows a namespace's rules in a version, or a newer one. */

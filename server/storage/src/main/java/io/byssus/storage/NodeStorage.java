@@ -87,6 +87,9 @@ public final class NodeStorage implements AutoCloseable {
   private final Options options;
   private final Set<ShardStore> stores = ConcurrentHashMap.newKeySet();
 
+  /** The stores that {@link ShardSpace#deferFlushes}. */
+  private final Set<ShardStore> deferring = ConcurrentHashMap.newKeySet();
+
   /** The shards that may have expired records on disk. */
   private final Set<Shard> expiring = ConcurrentHashMap.newKeySet();
 
@@ -125,6 +128,8 @@ public final class NodeStorage implements AutoCloseable {
     this.options =
         new Options()
             .setCreateIfMissing(true)
+            // Preallocation takes 4 MiB for each manifest, which a nearly full disk cannot spare.
+            .setAllowFAllocate(false)
             .setWriteBufferSize(config.memtableBytes() / WRITE_BUFFERS)
             .setMemtableWholeKeyFiltering(true)
             .setMemtablePrefixBloomSizeRatio(FILTER_PART * WRITE_BUFFERS)
@@ -182,6 +187,14 @@ public final class NodeStorage implements AutoCloseable {
     return removing;
   }
 
+  StorageConfig config() {
+    return config;
+  }
+
+  Set<ShardStore> deferring() {
+    return deferring;
+  }
+
   SpaceReclaimer reclaimer() {
     return reclaimer;
   }
@@ -203,6 +216,7 @@ public final class NodeStorage implements AutoCloseable {
   void closing(Shard shard, ShardStore store) {
     expiring.remove(shard);
     reclaimer.cancel(store);
+    deferring.remove(store);
     synchronized (store) {
       stores.remove(store);
     }
@@ -251,7 +265,7 @@ public final class NodeStorage implements AutoCloseable {
     nextFlushNanos = next;
     left.sort(Comparator.comparingLong(Unflushed::bytes).reversed());
     for (Unflushed largest : left) {
-      if (total + largest.bytes <= config.memtableBytes()) {
+      if (total + (deferring.isEmpty() ? largest.bytes : 0) <= config.memtableBytes()) {
         return;
       }
       flush(largest.store);

@@ -33,6 +33,7 @@ public final class Shard implements AutoCloseable {
   private final ShardStore store;
   private final ShardApplier applier;
   private final DeadLetters deadLetters;
+  private final ShardSpace space;
 
   private final UseCount uses = new UseCount();
   // Held by whoever changes the shard: a batch is applied, or a little of what has ended is
@@ -54,6 +55,7 @@ public final class Shard implements AutoCloseable {
     this.deadLetters = new DeadLetters(store);
     this.applier = new ShardApplier(store, identity, applied, deadLetters);
     this.namespaces = applier.namespaces();
+    this.space = new ShardSpace(store, uses, node, this::namespaces);
 
     node.opened(this, store);
   }
@@ -153,6 +155,7 @@ public final class Shard implements AutoCloseable {
         ShardHeader next = applier.header();
         ceiling = next.position();
         applier.commit();
+        space.dropped(namespaces, applier.namespaces());
         namespaces = applier.namespaces();
         applied = next;
       } while (halt.isEmpty() && rest.hasNext());
@@ -276,19 +279,9 @@ public final class Shard implements AutoCloseable {
     return uses.handOver(() -> new ShardScan(store, place, uses, clock));
   }
 
-  /** About how much of a namespace the shard holds. */
-  public SizeEstimate namespaceSize(int namespaceId) {
-    return uses.during(() -> SizeEstimate.ofNamespace(store, namespaceId));
-  }
-
-  /** Starts to free the disk space of a namespace's deleted and overwritten records. */
-  public void reclaimSpace(int namespaceId) {
-    uses.require();
-    try {
-      node.reclaimer().request(store, namespaceId);
-    } finally {
-      uses.end();
-    }
+  /** Measures and frees the shard's disk space. */
+  public ShardSpace space() {
+    return space;
   }
 
   /** Everything that the shard holds now. */

@@ -275,7 +275,7 @@ final class ShardApplier {
   private void install(NamespaceRules brought, long position) {
     namespaces.install(brought, batch);
     ShardNamespace namespace = namespaces.get(brought.getNamespaceId());
-    if (namespace != null) {
+    if (namespace != null && !namespaces.isDiscarded(namespace.id())) {
       changes.follow(namespace.rules(), position, clockMillis);
     }
   }
@@ -349,8 +349,8 @@ final class ShardApplier {
   }
 
   /**
-   * The outcome of a write that failed is kept whether it was asked for or not: the writer's window
-   * alone would say that it took effect.
+   * A failed or unknown outcome is kept whether it was asked for or not: the writer's window alone
+   * would say that it took effect.
    */
   private void decide(LogRecord record, long offset) {
     writes++;
@@ -370,7 +370,8 @@ final class ShardApplier {
     }
     if (record.getStamp().getWriteHash() != 0) {
       keyed.keep(record.getStamp(), outcome, clockMillis);
-    } else if (refused || record.getWrite().getKeepOutcome()) {
+    } else if (outcome.getKind() != OutcomeKind.OUTCOME_APPLIED
+        || record.getWrite().getKeepOutcome()) {
       writers.keepOutcome(record.getStamp(), outcome, batch);
     }
   }

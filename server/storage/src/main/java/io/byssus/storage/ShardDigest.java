@@ -1,7 +1,11 @@
 package io.byssus.storage;
 
+import io.byssus.model.ByssusException;
+import io.byssus.model.ErrorCode;
 import io.byssus.model.XxHash64;
+import io.byssus.proto.internal.v1.OutcomeKind;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.function.LongConsumer;
 
 /**
@@ -10,6 +14,8 @@ import java.util.function.LongConsumer;
  * changes, shard clock and incarnation. Equal on equal replicas. What has ended by the shard clock
  * is left out wherever its bytes still are, and so are dead letters and the broker's leader epochs,
  * which are no part of the state.
+ *
+ * <p>A replica that a {@link ShardRescue} has made differ for a time returns no digest.
  *
  * <p>Replicas of different releases are compared by it, so a change requires a new cluster format.
  */
@@ -27,6 +33,7 @@ final class ShardDigest {
   static long of(
       ShardStore store, ShardStore.View view, ShardHeader header, LongConsumer progress) {
     long clockMillis = header.clockMillis();
+    requireNoneDiscarded(store, view);
     ShardDigest digest = new ShardDigest(progress);
     digest.add(
         ByteBuffer.allocate(24)
@@ -36,7 +43,7 @@ final class ShardDigest {
             .array());
     digest.addAll(store, view, ShardKeys.RULES_PREFIX, value -> true);
     digest.addAll(store, view, ShardKeys.DROPPED_PREFIX, value -> true);
-    Live liveOutcome = value -> StoredOutcome.acceptUntilMillis(value) >= clockMillis;
+    Live liveOutcome = value -> isLive(StoredOutcome.decode(value), clockMillis);
     digest.addAll(store, view, ShardKeys.OUTCOMES_PREFIX, liveOutcome);
     digest.addAll(store, view, ShardKeys.KEYED_PREFIX, liveOutcome);
     digest.addAll(
@@ -55,6 +62,34 @@ final class ShardDigest {
       }
     }
     return digest.digest;
+  }
+
+  private static void requireNoneDiscarded(ShardStore store, ShardStore.View view) {
+    byte[] prefix = ShardKeys.DISCARDED_PREFIX;
+    try (ShardStore.Cursor marks = store.cursor(prefix, ShardKeys.endOf(prefix), view)) {
+      for (; marks.isValid(); marks.next()) {
+        int id = ByteBuffer.wrap(marks.key()).getInt(prefix.length);
+        if (view.get(ShardKeys.rules(id)) != null) {
+          throw new ByssusException(
+              ErrorCode.REPLICA_BEHIND,
+              "the replica has discarded deleted namespace %d to free its disk; compare again once it has applied the deletion"
+                  .formatted(id));
+        }
+      }
+    }
+  }
+
+  /** Only a write to a discarded namespace stores an unknown outcome. */
+  private static boolean isLive(StoredOutcome stored, long clockMillis) {
+    boolean live = stored.acceptUntilMillis() >= clockMillis;
+    if (live && stored.outcome().getKind() == OutcomeKind.OUTCOME_KIND_UNSPECIFIED) {
+      throw new ByssusException(
+          ErrorCode.REPLICA_BEHIND,
+          "the replica has skipped writes to a deleted namespace to free its disk, and lacks their"
+              + " results; compare again after "
+              + Instant.ofEpochMilli(stored.acceptUntilMillis()));
+    }
+    return live;
   }
 
   private interface Live {

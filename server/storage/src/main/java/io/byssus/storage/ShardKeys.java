@@ -3,6 +3,8 @@ package io.byssus.storage;
 import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Where things stand in a shard's one key space. All numbers are big-endian, so that bytewise order
@@ -21,6 +23,7 @@ import java.util.Arrays;
  * 00 'u'                                  the next offset at which the version bounds are valid
  * 00 'v' namespace(4)                     a namespace's version bound; see VersionBounds
  * 00 'w' writer(16)                       a writer's window
+ * 00 'x' namespace(4)                     a namespace that was emptied before its drop; see ShardRescue
  * 10 namespace(4) name                    a record as it is now
  * 11 namespace(4) name version(8)         the value of an older version of a record
  * 12 namespace(4) name                    what is remembered behind a record: its older versions, or its tombstone
@@ -49,6 +52,7 @@ public final class ShardKeys {
   static final byte[] HEADER = {META, 'h'};
   static final byte[] IDENTITY = {META, 'i'};
   static final byte[] DROPPED_PREFIX = {META, 'd'};
+  static final byte[] DISCARDED_PREFIX = {META, 'x'};
   static final byte[] KEYED_PREFIX = {META, 'k'};
   static final byte[] RULES_PREFIX = {META, 'n'};
   static final byte[] OUTCOMES_PREFIX = {META, 'o'};
@@ -70,6 +74,10 @@ public final class ShardKeys {
 
   static byte[] dropped(int namespaceId) {
     return ByteBuffer.allocate(6).put(DROPPED_PREFIX).putInt(namespaceId).array();
+  }
+
+  static byte[] discarded(int namespaceId) {
+    return ByteBuffer.allocate(6).put(DISCARDED_PREFIX).putInt(namespaceId).array();
   }
 
   static byte[] expiryMark(int namespaceId) {
@@ -143,6 +151,13 @@ public final class ShardKeys {
   /** The start of everything that a space (10, 11, 12, 20 or 40) holds of a namespace. */
   static byte[] namespace(byte space, int namespaceId) {
     return ByteBuffer.allocate(NAME_AT).put(space).putInt(namespaceId).array();
+  }
+
+  /** The start of a namespace's rows in each of the five spaces. */
+  static List<byte[]> prefixesOf(int namespaceId) {
+    return Stream.of(DATA, OLDER_VALUES, PAST, EXPIRY, CHANGES)
+        .map(space -> namespace(space, namespaceId))
+        .toList();
   }
 
   /** The key of a record as it is now: the record key from which the others are made. */

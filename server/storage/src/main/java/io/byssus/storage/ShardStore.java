@@ -11,7 +11,6 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import org.rocksdb.Checkpoint;
-import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.Holder;
 import org.rocksdb.Options;
@@ -50,9 +49,13 @@ final class ShardStore implements RecordRows.Rows, AutoCloseable {
   private volatile long lastWriteNanos = lastFlushNanos;
 
   ShardStore(Path directory, NodeStorage node) {
+    this(directory, node, node.options());
+  }
+
+  ShardStore(Path directory, NodeStorage node, Options options) {
     this.cached = node.rowCache().newRows();
     try {
-      this.db = RocksDB.open(node.options(), directory.toString());
+      this.db = RocksDB.open(options, directory.toString());
       this.sizes = new StoreSizes(db);
     } catch (RocksDBException e) {
       throw new ReplayHaltedException(
@@ -200,16 +203,8 @@ final class ShardStore implements RecordRows.Rows, AutoCloseable {
     return flushFailure != null;
   }
 
-  /** Compacts a key range, which removes deleted and overwritten rows from the files. */
-  void compact(byte[] from, byte[] to, CompactRangeOptions options) {
-    try {
-      db.compactRange(db.getDefaultColumnFamily(), from, to, options);
-      sizes.changed();
-    } catch (RocksDBException e) {
-      if (!options.canceled()) {
-        throw failed("compact", e);
-      }
-    }
+  StoreCompactor compactor() {
+    return new StoreCompactor(db, this);
   }
 
   long lastFlushNanos() {

@@ -2,48 +2,75 @@ package io.byssus.storage;
 
 import io.byssus.runtime.ServiceLoop;
 import java.time.Duration;
-import java.util.LinkedHashSet;
-import java.util.Set;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.rocksdb.CompactRangeOptions;
 
 /**
- * Compacts namespaces on request, so that deleted, expired and overwritten records stop counting
- * against a byte quota. RocksDB would otherwise keep them until later writes cause a compaction,
- * and a full namespace accepts no writes.
- *
- * <p>Compacts one namespace of one shard at a time, for at most a tenth of the time.
+ * Runs the jobs that free a node's disk space, one at a time, because each needs free space for its
+ * output. RocksDB would keep dead rows until later writes cause a compaction, and neither a full
+ * disk nor a full namespace accepts writes.
  */
 final class SpaceReclaimer implements AutoCloseable {
   private static final int PAUSE_FACTOR = 9;
-  private static final byte[] SPACES = {
-    ShardKeys.DATA, ShardKeys.OLDER_VALUES, ShardKeys.PAST, ShardKeys.EXPIRY, ShardKeys.CHANGES
-  };
+  private static final Duration RECHECK_INTERVAL = Duration.ofMillis(200);
 
-  private record Request(ShardStore store, int namespaceId) {}
+  /** The kinds of jobs, most urgent first. */
+  enum Kind {
+    /** Frees a replica that has halted. */
+    RESCUE,
+    /** Removes the rows of a dropped namespace. */
+    REMOVAL,
+    /** A compaction that an operator has requested. */
+    COMPACTION,
+    /** A compaction of a namespace above its byte quota. These take at most a tenth of the time. */
+    QUOTA
+  }
 
-  private final Set<Request> requests = new LinkedHashSet<>();
+  /** Identifies a job. The owner is what {@link #cancel} names. */
+  record Key(Object owner, Kind kind, int namespaceId) {}
+
+  private record Job(
+      Key key,
+      BooleanSupplier ready,
+      Consumer<CompactRangeOptions> work,
+      CompletableFuture<Void> done) {}
+
+  private final Map<Key, Job> queued = new LinkedHashMap<>();
   private final ServiceLoop loop =
       ServiceLoop.named("space-reclaimer").interval(Duration.ofMinutes(1)).build(this::step);
-  private Request running;
+  private Job running;
   private CompactRangeOptions options;
-  private long resumeNanos = System.nanoTime();
+  private long quotaResumeNanos = System.nanoTime();
 
   SpaceReclaimer start() {
     loop.start();
     return this;
   }
 
-  /** Queues a compaction unless the same one is queued. The store must be open. */
-  synchronized void request(ShardStore store, int namespaceId) {
-    requests.add(new Request(store, namespaceId));
+  /**
+   * Queues a job unless one with the same key is queued. The job starts once it is ready.
+   *
+   * @return fails with the job's failure, and is cancelled with the job
+   */
+  synchronized CompletableFuture<Void> request(
+      Key key, BooleanSupplier ready, Consumer<CompactRangeOptions> work) {
+    queued.putIfAbsent(key, new Job(key, ready, work, new CompletableFuture<>()));
     loop.wakeUp();
+    return queued.get(key).done;
   }
 
-  /** Cancels the compactions of a store and waits until none uses it. */
-  synchronized void cancel(ShardStore store) {
-    requests.removeIf(request -> request.store == store);
+  /** Cancels the jobs of an owner and waits until none runs. */
+  synchronized void cancel(Object owner) {
+    queued.values().removeIf(job -> job.key.owner.equals(owner) && job.done.cancel(false));
     boolean interrupted = false;
-    while (running != null && running.store == store) {
+    while (running != null && running.key.owner.equals(owner)) {
+      running.done.cancel(false);
       options.setCanceled(true);
       try {
         wait();
@@ -58,43 +85,45 @@ final class SpaceReclaimer implements AutoCloseable {
   }
 
   private void step() {
-    while (loop.isOpen()) {
-      long pauseNanos = resumeNanos - System.nanoTime();
-      if (pauseNanos > 0) {
-        loop.pause(Duration.ofNanos(pauseNanos));
-      } else if (!compactNext()) {
-        return;
-      }
+    while (loop.isOpen() && hasQueued()) {
+      takeNext().ifPresentOrElse(this::run, () -> loop.pause(RECHECK_INTERVAL));
     }
   }
 
-  private boolean compactNext() {
-    Request next;
-    CompactRangeOptions cancellable;
-    synchronized (this) {
-      if (requests.isEmpty()) {
-        return false;
-      }
-      next = requests.iterator().next();
-      requests.remove(next);
-      cancellable = new CompactRangeOptions().setExclusiveManualCompaction(false);
-      cancellable.setCanceled(false);
-      running = next;
-      options = cancellable;
+  private synchronized boolean hasQueued() {
+    return !queued.isEmpty();
+  }
+
+  private synchronized Optional<Job> takeNext() {
+    boolean paused = quotaResumeNanos - System.nanoTime() > 0;
+    Optional<Job> next =
+        queued.values().stream()
+            .sorted(Comparator.comparing(job -> job.key.kind))
+            .filter(job -> !(paused && job.key.kind == Kind.QUOTA) && job.ready.getAsBoolean())
+            .findFirst();
+    if (next.isPresent()) {
+      running = queued.remove(next.get().key);
+      options = new CompactRangeOptions().setExclusiveManualCompaction(false);
+      options.setCanceled(false);
     }
+    return next;
+  }
+
+  private void run(Job job) {
     long begin = System.nanoTime();
     try {
-      for (byte space : SPACES) {
-        byte[] prefix = ShardKeys.namespace(space, next.namespaceId);
-        next.store.compact(prefix, ShardKeys.endOf(prefix), cancellable);
-      }
-      return true;
+      job.work.accept(options);
+      job.done.complete(null);
+    } catch (RuntimeException e) {
+      job.done.completeExceptionally(e);
     } finally {
-      long end = System.nanoTime();
-      resumeNanos = end + PAUSE_FACTOR * (end - begin);
       synchronized (this) {
+        if (job.key.kind == Kind.QUOTA) {
+          long end = System.nanoTime();
+          quotaResumeNanos = end + PAUSE_FACTOR * (end - begin);
+        }
         running = null;
-        cancellable.close();
+        options.close();
         notifyAll();
       }
     }

@@ -1,6 +1,9 @@
 package io.byssus.storage;
 
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.rocksdb.Range;
@@ -69,7 +72,25 @@ final class StoreSizes {
     }
   }
 
-  private long read(String name) {
+  /** Estimates the bytes of each namespace in files and memtables, including dead rows. */
+  Map<Integer, Long> ofNamespaces(Collection<Integer> namespaceIds) {
+    Map<Integer, Long> bytes = new HashMap<>();
+    for (int id : namespaceIds) {
+      bytes.put(id, ShardKeys.prefixesOf(id).stream().mapToLong(this::ofPrefix).sum());
+    }
+    return bytes;
+  }
+
+  private long ofPrefix(byte[] prefix) {
+    try (Slice start = new Slice(prefix);
+        Slice end = new Slice(ShardKeys.endOf(prefix))) {
+      Range range = new Range(start, end);
+      return db.getApproximateSizes(List.of(range), SizeApproximationFlag.INCLUDE_FILES)[0]
+          + db.getApproximateMemTableStats(range).size;
+    }
+  }
+
+  long read(String name) {
     try {
       return db.getLongProperty(name);
     } catch (RocksDBException e) {

@@ -61,7 +61,8 @@ final class WriteApplier {
    * @param version the write's position, which is the version that it gives under LOG_ORDER
    */
   WriteOutcome apply(int namespaceId, Write write, long version, long clockMillis) {
-    return new Attempt(namespaces.get(namespaceId), write, version, clockMillis).run();
+    Attempt attempt = new Attempt(namespaces.get(namespaceId), write, version, clockMillis);
+    return namespaces.isDiscarded(namespaceId) ? attempt.skip() : attempt.run();
   }
 
   /** One write. */
@@ -108,6 +109,22 @@ final class WriteApplier {
       if (bounds != null) {
         raiseBounds();
       }
+      return applied();
+    }
+
+    /**
+     * Stores nothing. The outcome is that of the other replicas, or unknown if records decide it.
+     */
+    WriteOutcome skip() {
+      boolean known =
+          !(namespace.byVersion() && write.getKeepOutcome())
+              && write.getOperationsList().stream()
+                  .allMatch(
+                      each -> isAllowed(each) && !each.hasCondition() && !each.hasIncrement());
+      return known ? applied() : WriteOutcome.getDefaultInstance();
+    }
+
+    private WriteOutcome applied() {
       if (!write.getKeepOutcome()) {
         return TOOK_EFFECT;
       }
@@ -122,10 +139,7 @@ final class WriteApplier {
     private Optional<WriteFailure.Builder> decide(Operation operation) {
       byte[] key =
           ShardKeys.record(namespace.id(), write.getPartitionKey(), operation.getSortKey());
-      boolean allowed =
-          namespace.byVersion()
-              ? operation.getVersion() != 0 && !operation.hasIncrement()
-              : operation.getVersion() == 0;
+      boolean allowed = isAllowed(operation);
       if (allowed && goesBlindly(operation)) {
         changes.add(() -> makeBlindly(key, operation));
         return Optional.empty();
@@ -156,6 +170,12 @@ final class WriteApplier {
       }
       changes.add(() -> make(key, operation, stored, now, next(key, operation, now)));
       return Optional.empty();
+    }
+
+    private boolean isAllowed(Operation operation) {
+      return namespace.byVersion()
+          ? operation.getVersion() != 0 && !operation.hasIncrement()
+          : operation.getVersion() == 0;
     }
 
     private boolean goesBlindly(Operation operation) {

@@ -74,12 +74,12 @@ class NamespacesTest {
     shard.replay();
     shard.under(OTHER).write("k", put("", "one"));
     for (int i = 0; i < 2; i++) {
-      SizeEstimate size = shard.shard().namespaceSize(NAMESPACE);
+      SizeEstimate size = shard.shard().space().namespaceSize(NAMESPACE);
       assertTrue(
           size.records() > records / 2 && size.records() < records * 2, () -> size.toString());
       assertTrue(size.bytes() > records * 10L && size.bytes() < records * 200L, size::toString);
-      assertEquals(1, shard.shard().namespaceSize(NAMESPACE + 1).records());
-      assertEquals(new SizeEstimate(0, 0), shard.shard().namespaceSize(NAMESPACE + 2));
+      assertEquals(1, shard.shard().space().namespaceSize(NAMESPACE + 1).records());
+      assertEquals(new SizeEstimate(0, 0), shard.shard().space().namespaceSize(NAMESPACE + 2));
       shard.shard().flush();
     }
   }

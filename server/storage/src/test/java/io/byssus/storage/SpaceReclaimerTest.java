@@ -61,16 +61,16 @@ class SpaceReclaimerTest {
       }
       long digest = shard.digest();
 
-      shard.shard().reclaimSpace(LogBuilder.NAMESPACE);
+      shard.shard().space().reclaim(LogBuilder.NAMESPACE);
 
       await().atMost(Duration.ofSeconds(30)).until(() -> bytes(shard) < VALUE_BYTES);
       assertEquals(digest, shard.digest());
       // Closing must cancel or wait for a compaction that is still queued or running.
-      shard.shard().reclaimSpace(LogBuilder.NAMESPACE);
+      shard.shard().space().reclaim(LogBuilder.NAMESPACE);
     }
   }
 
   private static long bytes(TestShard shard) {
-    return shard.shard().namespaceSize(LogBuilder.NAMESPACE).bytes();
+    return shard.shard().space().namespaceSize(LogBuilder.NAMESPACE).bytes();
   }
 }

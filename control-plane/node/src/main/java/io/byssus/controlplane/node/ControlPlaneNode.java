@@ -22,6 +22,7 @@ import io.byssus.controlplane.members.MemberHost;
 import io.byssus.controlplane.members.ReleaseSurvey;
 import io.byssus.controlplane.members.UpgradeTask;
 import io.byssus.controlplane.namespaces.NamespaceAdmin;
+import io.byssus.controlplane.namespaces.PurgeService;
 import io.byssus.controlplane.namespaces.QuotaTask;
 import io.byssus.controlplane.namespaces.ReplaceService;
 import io.byssus.controlplane.pools.ComparisonSchedule;
@@ -178,6 +179,7 @@ public final class ControlPlaneNode implements AutoCloseable {
                         new DefinitionStoreService(leadership, config.generationGrace()), watches))
                 .service(ofThisCluster(new OperationStoreService(leadership), watches))
                 .service(ofThisCluster(new PoolService(leadership), watches))
+                .service(ofThisCluster(new PurgeService(leadership), watches))
                 .service(
                     ofThisCluster(
                         new BackupService(leadership, config.backups(), config.generationGrace()),

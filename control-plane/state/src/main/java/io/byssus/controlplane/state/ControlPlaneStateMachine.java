@@ -124,6 +124,7 @@ public final class ControlPlaneStateMachine {
       case REBUILD_DEFINITIONS ->
           DefinitionRecovery.rebuild(state, command.getRebuildDefinitions(), now);
       case REPLACE -> Changes.of(ReplaceRules.change(state, command.getReplace(), now));
+      case PURGE -> PurgeRules.purge(state, command.getPurge(), now);
       case CHANGE_POLICY -> AccessRules.change(state, command.getChangePolicy(), now);
       case POOL -> PoolRules.apply(state, command.getPool(), now);
       case LINEAGE -> LineageRules.apply(state, command.getLineage(), now);

@@ -229,7 +229,7 @@ final class DefinitionRules {
    *
    * @param affected also caches the results, because diamonds multiply the number of paths
    */
-  private static boolean readsFrom(
+  static boolean readsFrom(
       Definitions definitions, Generation generation, Map<Integer, Boolean> affected) {
     for (GenerationInput input : generation.getInputsList()) {
       int number = input.getGeneration();

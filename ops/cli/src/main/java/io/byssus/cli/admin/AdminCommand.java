@@ -21,6 +21,8 @@ import picocli.CommandLine.Command;
       AdminInitCommand.class,
       AdminStatusCommand.class,
       AdminTrafficCommand.class,
+      AdminSpaceCommand.class,
+      AdminCompactCommand.class,
       AdminMoveShardCommand.class,
       AdminDrainCommand.class,
       AdminRebalanceCommand.class,

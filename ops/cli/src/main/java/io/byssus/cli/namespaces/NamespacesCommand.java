@@ -28,6 +28,7 @@ import picocli.CommandLine.Command;
       NamespacesUpdateCommand.class,
       NamespacesDeleteCommand.class,
       NamespacesUndeleteCommand.class,
+      NamespacesPurgeCommand.class,
       NamespacesRollbackCommand.class,
       NamespacesQuotaCommand.class,
       NamespacesListCommand.class,

@@ -10,6 +10,7 @@ import io.byssus.proto.admin.v1.BackupServiceGrpc;
 import io.byssus.proto.admin.v1.MemberServiceGrpc;
 import io.byssus.proto.admin.v1.PoolServiceGrpc;
 import io.byssus.proto.admin.v1.ReplaceServiceGrpc;
+import io.byssus.proto.admin.v1.SpaceServiceGrpc;
 import io.byssus.proto.admin.v1.StatusServiceGrpc;
 import io.byssus.proto.changes.v1.ChangeServiceGrpc;
 import io.byssus.proto.definitions.v1.DefinitionServiceGrpc;
@@ -19,7 +20,9 @@ import io.byssus.proto.internal.v1.DefinitionStoreServiceGrpc;
 import io.byssus.proto.internal.v1.GroupServiceGrpc;
 import io.byssus.proto.internal.v1.OperationStoreServiceGrpc;
 import io.byssus.proto.internal.v1.PolicyServiceGrpc;
+import io.byssus.proto.internal.v1.PurgeServiceGrpc;
 import io.byssus.proto.internal.v1.ReplayerServiceGrpc;
+import io.byssus.proto.internal.v1.ServerSpaceServiceGrpc;
 import io.byssus.proto.internal.v1.ShardServiceGrpc;
 import io.byssus.proto.kv.v1.KvServiceGrpc;
 import io.byssus.proto.kv.v1.TailServiceGrpc;
@@ -52,6 +55,9 @@ final class RpcTable {
           PoolServiceGrpc.getServiceDescriptor(),
           ReplaceServiceGrpc.getServiceDescriptor(),
           StatusServiceGrpc.getServiceDescriptor(),
+          SpaceServiceGrpc.getServiceDescriptor(),
+          PurgeServiceGrpc.getServiceDescriptor(),
+          ServerSpaceServiceGrpc.getServiceDescriptor(),
           TailServiceGrpc.getServiceDescriptor(),
           AccessServiceGrpc.getServiceDescriptor(),
           DefinitionServiceGrpc.getServiceDescriptor(),

@@ -159,6 +159,12 @@ final class NamespaceRestore {
       if (request.at().isPresent()) {
         replay(cluster, shard, copy, request.at().get());
       }
+      if (copy.space().discarded().contains(request.namespaceId())) {
+        throw new ByssusException(
+            ErrorCode.BACKUP_DAMAGED,
+            "the snapshot of shard %d was taken after namespace '%s' was purged; restore an earlier backup"
+                .formatted(shard, request.namespace()));
+      }
       writer.write(shard, copy);
     }
   }

@@ -1,0 +1,111 @@
+package io.byssus.cli.admin;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.byssus.cli.core.ClientCommand;
+import io.byssus.cli.core.Confirmation;
+import io.byssus.cli.core.ExitCodes;
+import io.byssus.cli.core.Output;
+import io.byssus.cli.core.StatusPoll;
+import io.byssus.cli.text.SpaceText;
+import io.byssus.client.ByssusClient;
+import io.byssus.client.space.NamespaceSpace;
+import io.byssus.client.space.ServerSpace;
+import io.byssus.client.space.SpaceUsage;
+import io.byssus.clustermap.Backoff;
+import io.byssus.model.ByteCount;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code byssus admin compact}. */
+@Command(
+    name = "compact",
+    description = {
+      "Frees the disk space of deleted, expired and overwritten records now.",
+      "Every server rewrites the files of its replicas, one at a time, also if it has halted on a"
+          + " full disk. The command waits for the end; the servers continue if it is interrupted."
+          + " Exit code 1 if a replica was not compacted."
+    },
+    footer = {"", "Examples:", "  byssus admin compact prices", "  byssus admin compact --yes"})
+final class AdminCompactCommand extends ClientCommand {
+  @Mixin private Output output;
+  @Mixin private Confirmation confirmation;
+
+  @Parameters(
+      paramLabel = "NAMESPACE",
+      arity = "0..1",
+      description = "Only this namespace. Default: all.")
+  private String name;
+
+  @Override
+  protected int run(ByssusClient client) throws IOException, InterruptedException {
+    int id = name == null ? 0 : client.admin().describeNamespace(name).id();
+    long before = bytes(client.space().usage(), id);
+    String plan =
+        "This rewrites about %s in all replicas, and frees what deleted, expired and overwritten records take of it."
+            .formatted(ByteCount.show(before));
+    if (!confirmation.isGiven(streams, plan)) {
+      return ExitCodes.FAILED;
+    }
+    Map<String, String> skipped =
+        name == null ? client.space().compact() : client.space().compact(name);
+    SpaceUsage after = awaitEnd(client);
+    List<String> failures = new ArrayList<>();
+    for (ServerSpace server : after.servers()) {
+      Optional.ofNullable(skipped.get(server.nodeId()))
+          .or(server::problem)
+          .map(List::of)
+          .orElse(server.failedCompactions())
+          .forEach(why -> failures.add(server.nodeId() + ": " + why));
+    }
+    long left = bytes(after, id);
+    long freed = Math.max(0, before - left);
+    ObjectNode json = JsonNodeFactory.instance.objectNode();
+    json.put("freedBytes", freed).put("bytes", left);
+    failures.forEach(json.putArray("failures")::add);
+    output.print(
+        streams,
+        json,
+        "freed about %s; %s remain".formatted(ByteCount.show(freed), ByteCount.show(left)));
+    failures.forEach(failure -> streams.report("not compacted: " + failure));
+    if (!failures.isEmpty()) {
+      streams.report("if space is lacking, purge or delete a namespace, or enlarge the disk");
+    }
+    return failures.isEmpty() ? ExitCodes.OK : ExitCodes.FAILED;
+  }
+
+  private static long bytes(SpaceUsage usage, int id) {
+    List<NamespaceSpace> selected =
+        usage.namespaces().stream().filter(each -> id == 0 || each.id() == id).toList();
+    return SpaceText.total(selected);
+  }
+
+  private SpaceUsage awaitEnd(ByssusClient client) throws InterruptedException {
+    StatusPoll poll = new StatusPoll(streams.err());
+    Backoff pauses = Backoff.withoutJitter(Duration.ofMillis(250), Duration.ofSeconds(4));
+    long reportNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+    while (true) {
+      TimeUnit.NANOSECONDS.sleep(pauses.nextNanos());
+      Optional<SpaceUsage> usage = poll.call(client.space()::usage);
+      if (usage.isEmpty()) {
+        continue;
+      }
+      int pending = usage.get().servers().stream().mapToInt(ServerSpace::pendingCompactions).sum();
+      if (pending == 0) {
+        return usage.get();
+      }
+      if (System.nanoTime() - reportNanos > 0) {
+        streams.err().println(pending + " replica(s) are being compacted, or must catch up first");
+        reportNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+      }
+    }
+  }
+}
