@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -282,15 +281,7 @@ public final class OffsetBackup {
 
   /** The group's generation fences the transaction, so a former member cannot overwrite a copy. */
   private void commit(Map<TopicPartition, OffsetAndMetadata> offsets, ConsumerGroupMetadata group) {
-    String id = copy.topic() + "." + UUID.randomUUID();
-    Producer<byte[], byte[]> producer =
-        kafka.producer(
-            id,
-            Map.of(
-                "transactional.id",
-                id,
-                "transaction.timeout.ms",
-                kafka.transactionTimeoutMillis()));
+    Producer<byte[], byte[]> producer = kafka.transactionalProducer(copy.topic(), Map.of());
     try {
       producer.initTransactions();
       producer.beginTransaction();

@@ -173,7 +173,7 @@ public final class OwnerLoop implements AutoCloseable {
     private PollInterval epochPoll = new PollInterval(IDLE_POLL);
     private long observeAt = System.nanoTime();
     private long trimAt = System.nanoTime();
-    private long keepOffsetsAt = System.nanoTime() + KEEP_OFFSETS_NANOS;
+    private long keepOffsetsAt;
 
     Session(Topics topics, Producer<byte[], byte[]> requests, Consumer<byte[], byte[]> consumer) {
       this.topics = topics;
@@ -313,6 +313,8 @@ public final class OwnerLoop implements AutoCloseable {
         queue = newQueue();
         CutPositions.seek(consumer, queue);
         marksRead = false;
+        // Kafka expires old offsets of unsubscribed topics as soon as the group has a member.
+        keepOffsetsAt = System.nanoTime();
         owns = true;
       }
     }

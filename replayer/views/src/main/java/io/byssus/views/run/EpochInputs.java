@@ -89,7 +89,7 @@ final class EpochInputs {
 
   /** Requests a first cut, for which capture creates its topic. */
   void requestTopics(Producer<byte[], byte[]> producer, Set<String> existing) {
-    for (ProducerRecord<byte[], byte[]> request : newQueue().requests(topic -> true)) {
+    for (ProducerRecord<byte[], byte[]> request : queue.requests(topic -> true)) {
       // A producer would let the broker create the topic, with the broker's settings.
       if (existing.contains(request.topic())) {
         var unused = producer.send(request);
