@@ -12,13 +12,16 @@ import io.byssus.client.definitions.DefinitionDescription;
 import io.byssus.client.definitions.Freshness;
 import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.client.definitions.GenerationState;
+import io.byssus.client.definitions.Guarantee;
 import io.byssus.client.definitions.PartDescription;
 import io.byssus.definitions.DefinitionKind;
+import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.yaml.DefinitionKinds;
 import io.byssus.definitions.yaml.Definitions;
 import io.byssus.expressions.ValueType;
 import io.byssus.proto.definitions.v1.PartStatus.State;
 import io.byssus.runtime.config.ConfigException;
+import io.byssus.tables.TableKind;
 import io.byssus.tables.types.StoredTypes;
 import java.util.ArrayList;
 import java.util.List;
@@ -132,7 +135,18 @@ public final class DescribeCommand extends ClientCommand {
   private static Stream<String> properties(String kind, GenerationDescription generation) {
     return Stream.concat(
         partitions(kind, generation),
-        generation.guarantee().map(guarantee -> "atomicity: " + guarantee).stream());
+        generation.guarantee().map(guarantee -> atomicity(kind, guarantee)).stream());
+  }
+
+  /** The reason for {@code row} dates from the first build, whose choice every rebuild keeps. */
+  private static String atomicity(String kind, Guarantee guarantee) {
+    boolean kept =
+        guarantee.atomicity().equals("row")
+            && guarantee.weakenedBy().isPresent()
+            && TableKind.Trait.ATOMICITY.holdsFor(new DefinitionName(kind, ""));
+    return "atomicity: "
+        + guarantee
+        + (kept ? "; after correcting that, set 'atomicity: transaction'" : "");
   }
 
   private static Stream<String> partitions(String kind, GenerationDescription generation) {
