@@ -31,6 +31,9 @@ public final class GrpcErrors {
   /** In the metadata of {@link ErrorCode#OVERLOADED}: the namespace whose quota is used up. */
   public static final String QUOTA = "quota";
 
+  /** In the metadata of {@link ErrorCode#OVERLOADED}: the servers whose disks are nearly full. */
+  public static final String DISK_FULL = "disk_full";
+
   /** In the metadata of {@link ErrorCode#PERMISSION_DENIED}: the permission that is missing. */
   public static final String PERMISSION = "permission";
 

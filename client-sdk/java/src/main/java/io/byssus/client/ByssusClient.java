@@ -312,6 +312,7 @@ public final class ByssusClient implements AutoCloseable {
             terms,
             terms.deadline() - now,
             options.deadline().isPresent(),
+            options.onDiskFull(),
             bound));
   }
 

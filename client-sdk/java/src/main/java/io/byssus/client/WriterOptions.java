@@ -4,6 +4,7 @@ import io.byssus.client.calls.Durations;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * How a {@link StreamedWriter} works. What is empty is as the client was built.
@@ -19,6 +20,7 @@ import java.util.Optional;
  * @param maxOpenWrites how many writes may be without an outcome: 1 and up. Beyond, a write waits
  * @param maxOpenBytes how many bytes of keys and values they may have: 1 and up; one larger write
  *     is let through alone
+ * @param onDiskFull see {@link #withWaitForDiskSpace}; empty: full disks do not extend deadlines
  */
 public record WriterOptions(
     Optional<Duration> deadline,
@@ -26,7 +28,8 @@ public record WriterOptions(
     Optional<Session> session,
     Optional<Criticality> criticality,
     int maxOpenWrites,
-    long maxOpenBytes) {
+    long maxOpenBytes,
+    Optional<Consumer<String>> onDiskFull) {
   private static final WriterOptions DEFAULTS =
       new WriterOptions(
           Optional.empty(),
@@ -41,6 +44,7 @@ public record WriterOptions(
     Objects.requireNonNull(acknowledgement);
     Objects.requireNonNull(session);
     Objects.requireNonNull(criticality);
+    Objects.requireNonNull(onDiskFull);
     deadline.ifPresent(Durations::requirePositive);
     if (maxOpenWrites < 1 || maxOpenBytes < 1) {
       throw new IllegalArgumentException(
@@ -49,6 +53,24 @@ public record WriterOptions(
               + " and "
               + maxOpenBytes);
     }
+  }
+
+  /** Options that do not wait for disk space. */
+  public WriterOptions(
+      Optional<Duration> deadline,
+      Optional<Acknowledgement> acknowledgement,
+      Optional<Session> session,
+      Optional<Criticality> criticality,
+      int maxOpenWrites,
+      long maxOpenBytes) {
+    this(
+        deadline,
+        acknowledgement,
+        session,
+        criticality,
+        maxOpenWrites,
+        maxOpenBytes,
+        Optional.empty());
   }
 
   /** As the client was built; at most 8,192 open writes of 64 MiB. */
@@ -64,7 +86,8 @@ public record WriterOptions(
         session,
         criticality,
         maxOpenWrites,
-        maxOpenBytes);
+        maxOpenBytes,
+        onDiskFull);
   }
 
   /** The same, writes answered at another moment. */
@@ -75,7 +98,8 @@ public record WriterOptions(
         session,
         criticality,
         maxOpenWrites,
-        maxOpenBytes);
+        maxOpenBytes,
+        onDiskFull);
   }
 
   /** The same, noted in another session. */
@@ -86,7 +110,8 @@ public record WriterOptions(
         Optional.of(newSession),
         criticality,
         maxOpenWrites,
-        maxOpenBytes);
+        maxOpenBytes,
+        onDiskFull);
   }
 
   /** The same, more or less critical. */
@@ -97,12 +122,32 @@ public record WriterOptions(
         session,
         Optional.of(newCriticality),
         maxOpenWrites,
-        maxOpenBytes);
+        maxOpenBytes,
+        onDiskFull);
   }
 
   /** The same with other bounds on what is open. */
   public WriterOptions withMaxOpen(int writes, long bytes) {
-    return new WriterOptions(deadline, acknowledgement, session, criticality, writes, bytes);
+    return new WriterOptions(
+        deadline, acknowledgement, session, criticality, writes, bytes, onDiskFull);
+  }
+
+  /**
+   * The same, but the deadlines of all writes start again whenever the cluster refuses one because
+   * disks are nearly full. The writer thus waits until an operator frees space. The deadline must
+   * be longer than the delay between retries, which is at least a second.
+   *
+   * @param listener receives the cluster's message on the callback executor, at most once a minute
+   */
+  public WriterOptions withWaitForDiskSpace(Consumer<String> listener) {
+    return new WriterOptions(
+        deadline,
+        acknowledgement,
+        session,
+        criticality,
+        maxOpenWrites,
+        maxOpenBytes,
+        Optional.of(listener));
   }
 
   WriteOptions ofEachWrite() {

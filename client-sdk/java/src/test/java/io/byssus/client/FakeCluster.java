@@ -44,6 +44,9 @@ final class FakeCluster implements AutoCloseable {
   /** How many writes of a stream may be without a result. */
   volatile int windowWrites = 256;
 
+  /** Whether the refusals on streams name full disks as their cause. */
+  volatile boolean diskFull;
+
   /** The same in bytes. */
   volatile long windowBytes = 1 << 20;
 

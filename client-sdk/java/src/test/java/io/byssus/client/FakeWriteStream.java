@@ -189,7 +189,10 @@ final class FakeWriteStream {
           WriteResult.newBuilder()
               .setNumber(number)
               .setError(
-                  WriteError.newBuilder().setReason(code.name()).setMessage("as the test asked")));
+                  WriteError.newBuilder()
+                      .setDiskFull(cluster.diskFull)
+                      .setReason(code.name())
+                      .setMessage("as the test asked")));
     }
 
     @Override

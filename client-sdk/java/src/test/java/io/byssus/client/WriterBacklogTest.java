@@ -8,6 +8,7 @@ import io.byssus.model.ErrorCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
@@ -58,6 +59,27 @@ final class WriterBacklogTest extends WriteScenario {
           return Fault.NONE;
         };
     write(WriterOptions.defaults(), i -> Key.of("k" + i)).forEach(CompletableFuture::join);
+  }
+
+  @Test
+  void onlyAWriterThatWaitsForDiskSpaceOutlastsItsDeadlineWhileDisksAreFull() {
+    connect();
+    cluster.diskFull = true;
+    long freedAt = System.nanoTime() + DEADLINE.plusMillis(500).toNanos();
+    cluster.faults =
+        arrival ->
+            System.nanoTime() - freedAt < 0 ? new Fault.Refuse(ErrorCode.OVERLOADED) : Fault.NONE;
+    WriterOptions options =
+        WriterOptions.defaults().withDeadline(DEADLINE).withMaxOpen(10, 1 << 20);
+    List<String> notices = new CopyOnWriteArrayList<>();
+    try (StreamedWriter impatient = places.writer(options)) {
+      CompletableFuture<WriteResult> refused = impatient.put(Key.of("BE"), "refused");
+      write(options.withWaitForDiskSpace(notices::add), i -> AMSTERDAM)
+          .forEach(CompletableFuture::join);
+      failure(NotWrittenException.class, refused);
+    }
+    assertEquals("" + (WRITES - 1), cluster.text(AMSTERDAM));
+    assertEquals(List.of("as the test asked"), notices);
   }
 
   @Test

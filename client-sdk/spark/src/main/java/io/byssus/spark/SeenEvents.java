@@ -20,6 +20,8 @@ import org.apache.spark.api.java.function.MapPartitionsFunction;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.util.TaskCompletionListener;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Leaves out events whose id was seen in another hour, for as long as a namespace keeps records:
@@ -29,9 +31,12 @@ import org.apache.spark.util.TaskCompletionListener;
  * a run which does the same again finds its own events to be its own.
  */
 final class SeenEvents implements MapPartitionsFunction<Row, Row> {
+  private static final Logger log = LoggerFactory.getLogger(SeenEvents.class);
   private static final int CHUNK = 5_000;
   private static final WriterOptions OPTIONS =
-      WriterOptions.defaults().withDeadline(Duration.ofMinutes(2));
+      WriterOptions.defaults()
+          .withDeadline(Duration.ofMinutes(2))
+          .withWaitForDiskSpace(why -> log.warn("Waiting for disk space: {}", why));
 
   private final NamespaceOptions where;
 

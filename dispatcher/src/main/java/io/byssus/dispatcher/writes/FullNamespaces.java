@@ -99,7 +99,11 @@ public final class FullNamespaces {
               + String.join(", ", servers)
               + "; reads and deletes continue. Free space or add servers ('byssus admin status')",
           List.of(),
-          Map.of(GrpcErrors.RETRY_AFTER_MS, Long.toString(DISK_RETRY_MILLIS)),
+          Map.of(
+              GrpcErrors.RETRY_AFTER_MS,
+              Long.toString(DISK_RETRY_MILLIS),
+              GrpcErrors.DISK_FULL,
+              String.join(",", servers)),
           null);
     }
   }

@@ -72,6 +72,7 @@ final class WriteAnswers {
         WriteError.newBuilder()
             .setReason(error.code().name())
             .setMessage(String.valueOf(error.getMessage()))
+            .setDiskFull(error.metadata().containsKey(GrpcErrors.DISK_FULL))
             .setRetryAfterMs(retryAfterMillis(error));
     for (FieldProblem problem : error.problems()) {
       details.addProblemsBuilder().setField(problem.field()).setProblem(problem.problem());

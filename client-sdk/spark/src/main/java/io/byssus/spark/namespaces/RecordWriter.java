@@ -21,6 +21,8 @@ import org.apache.spark.TaskContext;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.connector.write.DataWriter;
 import org.apache.spark.sql.connector.write.WriterCommitMessage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes the rows of one task; the task ends when every record is acknowledged.
@@ -31,6 +33,7 @@ import org.apache.spark.sql.connector.write.WriterCommitMessage;
  * has ended. An attempt that is killed during its commit drops its open writes.
  */
 final class RecordWriter implements DataWriter<InternalRow> {
+  private static final Logger log = LoggerFactory.getLogger(RecordWriter.class);
   private static final int MAX_OPEN_WRITES = 8_192;
   private static final int MAX_OPEN_BYTES = 64 << 20;
   private static final Duration KILL_CHECK_INTERVAL = Duration.ofMillis(10);
@@ -43,6 +46,7 @@ final class RecordWriter implements DataWriter<InternalRow> {
       WriterOptions.defaults()
           .withDeadline(Duration.ofMinutes(2))
           .withCriticality(Criticality.SHEDDABLE)
+          .withWaitForDiskSpace(why -> log.warn("Waiting for disk space: {}", why))
           .withMaxOpen(2 * MAX_OPEN_WRITES, 4L * MAX_OPEN_BYTES);
 
   private final NamespaceWrite.Writers settings;

@@ -184,7 +184,11 @@ public final class ImportCommand extends Subcommand {
             var run =
                 new ImportRun(client, target, saved, progress, streams.err(), replace.replaces());
             RecordReader records = input.records(Optional.of(run.rule()), bad);
-            long count = run.write(records, WRITES.withSession(session), this::terms, source::part);
+            WriterOptions options =
+                WRITES
+                    .withSession(session)
+                    .withWaitForDiskSpace(why -> streams.err().println("waiting: " + why));
+            long count = run.write(records, options, this::terms, source::part);
             sessionFile.save(session);
             return replace.objection(records, count, badCount.getAsLong());
           };

@@ -163,6 +163,14 @@ final class OpenWrite implements Runnable, ShardWriter.Opening {
     }
   }
 
+  /** Lets the write queue again, whatever happened before, if its writer waits for disk space. */
+  void diskFull(String message, long now) {
+    if (outcomes.diskFull(message, now)) {
+      queuing = true;
+      limited = false;
+    }
+  }
+
   /** Keeps the current deadline from being postponed again. */
   void fixDeadline() {
     deadline = deadline();

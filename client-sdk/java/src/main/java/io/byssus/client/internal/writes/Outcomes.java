@@ -14,6 +14,15 @@ interface Outcomes {
   /** Records that a write ran out of time at this time. For the loop's thread. */
   default void timedOut(long now) {}
 
+  /**
+   * Records that a write was refused for lack of disk space. For the loop's thread.
+   *
+   * @return whether this postpones deadlines
+   */
+  default boolean diskFull(String message, long now) {
+    return false;
+  }
+
   /** How far a deadline may still be postponed after the log was late. */
   default long graceNanos() {
     return 0;

@@ -6,9 +6,11 @@ import io.byssus.client.calls.CallFailure;
 import io.byssus.client.calls.Calls;
 import io.byssus.client.internal.Blocking;
 import io.byssus.client.internal.WriteTerms;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Submits the writes of one {@link io.byssus.client.StreamedWriter}, and calls their listeners in
@@ -25,6 +27,7 @@ import java.util.Optional;
 public final class StreamedWrites {
   private static final int LATENCY_FACTOR = 8;
   private static final int MAX_DEADLINES = 6;
+  private static final long DISK_NOTICE_NANOS = Duration.ofMinutes(1).toNanos();
 
   private final WriterLoop loop;
   private final Calls calls;
@@ -32,7 +35,14 @@ public final class StreamedWrites {
   private final WriteTerms terms;
   private final long deadlineNanos;
   private final boolean fixedDeadline;
+  private final Optional<Consumer<String>> onDiskFull;
   private final OpenWrites open;
+
+  /** Until this time, no write times out, because disks were full. Written by the loop's thread. */
+  private volatile long diskWaitEnd;
+
+  /** When {@link #onDiskFull} may be called next. Confined to the loop's thread. */
+  private long nextDiskNotice;
 
   /** When a write last succeeded. Confined to the loop's thread after construction. */
   private long acknowledgedAt;
@@ -79,6 +89,19 @@ public final class StreamedWrites {
     }
 
     @Override
+    public boolean diskFull(String message, long now) {
+      if (onDiskFull.isEmpty()) {
+        return false;
+      }
+      diskWaitEnd = now + deadlineNanos;
+      if (now - nextDiskNotice >= 0) {
+        nextDiskNotice = now + DISK_NOTICE_NANOS;
+        calls.callBack(() -> onDiskFull.get().accept(message));
+      }
+      return true;
+    }
+
+    @Override
     public long graceNanos() {
       return 2 * timeoutNanos;
     }
@@ -86,7 +109,8 @@ public final class StreamedWrites {
     @Override
     public long postpone(long deadline) {
       long later = acknowledgedAt + timeoutNanos;
-      return fixedDeadline || later - deadline < 0 ? deadline : later;
+      long end = fixedDeadline || later - deadline < 0 ? deadline : later;
+      return diskWaitEnd - end > 0 ? diskWaitEnd : end;
     }
 
     @Override
@@ -117,6 +141,7 @@ public final class StreamedWrites {
    * @param terms the terms of every write, except for the deadline
    * @param deadlineNanos how long each write may take
    * @param fixedDeadline whether that includes all the time for which a write is queuing
+   * @param onDiskFull if present, the writer waits for disk space and reports that here
    * @param open bounds the writer's writes
    */
   public StreamedWrites(
@@ -126,6 +151,7 @@ public final class StreamedWrites {
       WriteTerms terms,
       long deadlineNanos,
       boolean fixedDeadline,
+      Optional<Consumer<String>> onDiskFull,
       OpenWrites open) {
     this.loop = loop;
     this.calls = calls;
@@ -135,6 +161,9 @@ public final class StreamedWrites {
     this.fixedDeadline = fixedDeadline;
     this.open = open;
     this.acknowledgedAt = calls.now();
+    this.onDiskFull = onDiskFull;
+    this.diskWaitEnd = acknowledgedAt;
+    this.nextDiskNotice = acknowledgedAt;
     this.suspendedUntil = acknowledgedAt;
     this.timeoutSetAt = acknowledgedAt;
     this.timeoutNanos = deadlineNanos;
@@ -154,7 +183,9 @@ public final class StreamedWrites {
     long deadline = calls.now() + timeoutNanos;
     boolean entered;
     try {
-      entered = open.enter(target, request.bytes(), timeoutNanos);
+      do {
+        entered = open.enter(target, request.bytes(), timeoutNanos);
+      } while (!entered && diskWaitEnd - calls.now() > 0);
     } catch (InterruptedException e) {
       throw Blocking.interruptedBeforeSending(e);
     }

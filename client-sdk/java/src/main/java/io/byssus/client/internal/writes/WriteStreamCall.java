@@ -250,7 +250,10 @@ final class WriteStreamCall implements Attempt.Listener<WriteStreamResponse> {
     if (failure.maybeHandedOver()) {
       write.handedOver();
     }
-    if (failure.code() == ErrorCode.LOG_UNAVAILABLE || failure.code() == ErrorCode.INDETERMINATE) {
+    if (result.getError().getDiskFull()) {
+      write.diskFull(failure.message(), loop.now());
+    } else if (failure.code() == ErrorCode.LOG_UNAVAILABLE
+        || failure.code() == ErrorCode.INDETERMINATE) {
       write.queue().window.congested(loop.now());
       write.limitDeadline();
     } else if (failure.code() != ErrorCode.OVERLOADED && !failure.needsNewStamp()) {
