@@ -219,3 +219,23 @@ ByssusNamespaceNearlyFull:
   series:
     byssus_namespace_storage_quota_ratio{name="a"}: [0.9, 0.95]
     byssus_namespace_storage_quota_ratio{name="b"}: NaN
+ByssusDiskSpaceLow:
+  minutes: 16
+  series:
+    byssus_disk_free_bytes{disk="data"}: [20, 19]
+    byssus_disk_size_bytes{disk="data"}: 100
+ByssusDiskFillingUp:
+  minutes: 16
+  series:
+    byssus_disk_full_in_seconds{node="a"}: [21600, 21599]
+    byssus_disk_full_in_seconds{node="b"}: NaN
+ByssusDiskAlmostFull:
+  minutes: 2
+  series:
+    byssus_disk_free_bytes{disk="data"}: 10
+    byssus_disk_size_bytes{disk="data"}: 100
+    byssus_disk_writable_bytes{disk="data"}: [1, 0]
+ByssusWritesRefusedForDiskSpace:
+  minutes: 2
+  series:
+    byssus_dispatcher_shards_full: [0, 1]

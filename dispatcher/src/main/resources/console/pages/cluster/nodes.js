@@ -6,6 +6,7 @@ import { may } from '../../lib/session.js';
 import { Empty, Loaded } from '../../lib/states.js';
 import { Filter, Table } from '../../lib/table.js';
 import { Badge, Card } from '../../lib/ui.js';
+import { DiskCell, isFull } from './disks.js';
 import { diskBytes, isReporting, lagText, usePlacement } from './placement.js';
 
 /**
@@ -57,6 +58,7 @@ function NodeTable({ placement: { nodes, shards }, filter, onChanged }) {
     { title: 'Replicas', class: 'number', cell: (node) => node.role === 'SERVER' && count(node.replicas) },
     { title: 'Highest lag (records)', class: 'number', cell: (node) => ofReplicas(node, lagText) },
     { title: 'On disk', class: 'number', cell: (node) => ofReplicas(node, (replicas) => size(diskBytes(replicas))) },
+    { title: 'Disk used', class: 'nowrap', cell: (node) => html`<${DiskCell} node=${node} />` },
     {
       title: '',
       class: 'number',
@@ -76,6 +78,7 @@ function NodeState({ node }) {
     <${Badge} tone=${node.up ? 'ok' : 'bad'}>${node.up ? 'Up' : 'Down'}<//>
     ${node.leader && html`<${Badge}>Leader<//>`}
     ${node.draining && html`<${Badge} tone="info">${node.replicas ? 'Draining' : 'Drained'}<//>`}
+    ${node.disk?.error ? html`<${Badge} tone="bad" title=${node.disk.error}>Disk failed<//>` : node.disk && isFull(node.disk) && html`<${Badge} tone="bad">Disk full<//>`}
     ${node.unprotected && html`<${Badge} tone="warn" title="Listens beyond loopback without enforcing TLS and permissions">Unprotected<//>`}
   </div>`;
 }

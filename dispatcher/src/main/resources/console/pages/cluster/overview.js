@@ -6,6 +6,7 @@ import { Loaded } from '../../lib/states.js';
 import { TrafficCharts } from '../../lib/traffic.js';
 import { Stat } from '../../lib/ui.js';
 import { Busiest } from '../data/traffic.js';
+import { FullestDisk } from './disks.js';
 import { ShardGrid } from './grid.js';
 import { Health, useHealth } from './health.js';
 import { diskBytes, usePlacement } from './placement.js';
@@ -53,6 +54,7 @@ function Figures({ placement, sample, backups }) {
       note=${placement && plural(placement.shards.length, 'shard')} />
     ${throughput('Reads', sample?.reads)} ${throughput('Writes', sample?.writes)}
     <${Stat} label="Data on disk" value=${placement ? size(diskBytes(replicas)) : UNKNOWN} note=${down ? 'flushed, on running servers' : 'flushed, in all replicas'} />
+    <${FullestDisk} nodes=${nodes} />
     <${Stat} label="Last backup" value=${last ? ago(last.startedMs) : backups ? 'None' : UNKNOWN}
       note=${last ? size(last.bytes) : backups && !backups.storeUrl && 'no object store'} />
   </div>`;
