@@ -44,6 +44,12 @@ class ClientTest(unittest.TestCase):
         self.assertEqual(6, len(self.notes.get_many(keys)))
         self.assertEqual(6, len(list(self.notes.scan("large"))))
 
+    def test_the_caller_name_is_checked_and_sent(self) -> None:
+        self.assertRaisesRegex(ValueError, "1 to 64", byssus.Client, ENDPOINT, caller_name="token:shop")
+        with byssus.Client(ENDPOINT, caller_name="shop", timeout=60) as named:
+            self.assertIsNone(named.namespace("notes").get("absent"))
+            self.assertIn(("x-byssus-caller-name", "shop"), named._connection.pick()[1])
+
     def test_conditions_and_keys(self) -> None:
         version = self.notes.put(4711, "a", if_version=0, ttl=timedelta(hours=1))
         self.assertRaises(byssus.ConflictError, self.notes.put, "4711", "b", if_version=0)

@@ -1,5 +1,6 @@
 """The entry point."""
 
+import re
 from collections.abc import Callable, Iterable
 from pathlib import Path
 
@@ -28,6 +29,7 @@ class Client:
         timeout: float = 10,
         session: str = "",
         exact_numbers: bool = False,
+        caller_name: str | None = None,
     ) -> None:
         """Connects on first use.
 
@@ -38,6 +40,7 @@ class Client:
             timeout: The seconds that a call may take with its retries.
             session: Another client's `session`, to read its writes.
             exact_numbers: Whether JSON numbers with a fraction or an exponent are Decimal instead of float.
+            caller_name: The name under which quotas count this client if it has no token, such as its service's name.
         """
         addresses = endpoints.replace(",", " ").split() if isinstance(endpoints, str) else list(endpoints)
         if not addresses or any("/" in each or not each.rpartition(":")[2].isdigit() for each in addresses):
@@ -46,7 +49,9 @@ class Client:
             raise ValueError("a token must not be sent without TLS; set ca_file")
         if not 0 < timeout <= _MAX_TIMEOUT:
             raise ValueError(f"timeout must be above 0 and at most {_MAX_TIMEOUT} seconds, got {timeout}")
-        self._connection = Connection(addresses, ca_file, token, timeout)
+        if caller_name is not None and not re.fullmatch(r"[A-Za-z0-9._-]{1,64}", caller_name):
+            raise ValueError(f"caller_name must be 1 to 64 of A-Z, a-z, 0-9, '.', '_' and '-', got {caller_name!r}")
+        self._connection = Connection(addresses, ca_file, token, timeout, caller_name)
         self._session = Session(self._connection, session)
         self._exact_numbers = exact_numbers
         self.signals = Signals(self._connection, exact_numbers)

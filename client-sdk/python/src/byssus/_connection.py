@@ -45,6 +45,7 @@ class Connection:
         ca_file: str | Path | None,
         token: str | Callable[[], str] | None,
         timeout: float,
+        caller_name: str | None,
     ) -> None:
         self._endpoints = endpoints
         self._authority = Path(ca_file).read_bytes() if ca_file else None
@@ -53,6 +54,7 @@ class Connection:
         self._channels: list[Any] = []
         self._current = random.randrange(len(endpoints))
         self._token = token
+        self._caller_name = caller_name
         self._process: int | None = None
         self.timeout = timeout
         self.closed = False
@@ -93,6 +95,8 @@ class Connection:
             self._channels = self._channels or [self._open(each) for each in self._endpoints]
         token = self._token() if callable(self._token) else self._token
         headers = [("authorization", f"Bearer {token.strip()}")] if token else []
+        if self._caller_name:
+            headers.append(("x-byssus-caller-name", self._caller_name))
         if len(self._channels) > 1:
             headers.append(("x-byssus-failover", "1"))
         return self._channels[self._current], headers

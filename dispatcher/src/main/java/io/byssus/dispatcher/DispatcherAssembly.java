@@ -175,7 +175,8 @@ final class DispatcherAssembly implements NodeRuntime.Assembly {
             map::current, map::await, new NamespaceQuestion(controlPlane)::exists, lookups);
     Clock stamps = new StampClock(logHost, clock);
     QuotaGate quotas =
-        new QuotaGate(map::current, NodeRole.DISPATCHER, timer, System::nanoTime, random);
+        new QuotaGate(
+            map::current, NodeRole.DISPATCHER, timer, System::nanoTime, random, config.mostCalls());
     quotas.requests().enable(config.process().countRequests());
     NamespaceSizer sizer = new NamespaceSizer(map::current, router, channels);
     SizeReportLoop sizes = node.closeAtStop("size reports", new SizeReportLoop(sizer));

@@ -3,7 +3,7 @@ import { count, dateTime, duration, label, size } from '../../lib/format.js';
 import { html } from '../../lib/preact.js';
 import { useQuery } from '../../lib/query.js';
 import { Card, Command, Facts, Notice } from '../../lib/ui.js';
-import { estimate, StorageUse, ThroughputUse } from './usage.js';
+import { CallerUse, estimate, StorageUse, ThroughputUse } from './usage.js';
 
 /** @param {import('./index.js').NamespaceView} props */
 export function Settings({ name, namespace: { spec, quota, namespaceId, createdMs, servedAs }, sizes }) {
@@ -42,6 +42,10 @@ export function Settings({ name, namespace: { spec, quota, namespaceId, createdM
           ['Records (estimate)', estimate(sizes, (known) => count(known.recordsEstimate))],
           ['Size of one copy', estimate(sizes, (known) => size(known.diskBytes))],
           ['Throughput quota', html`<${ThroughputUse} quota=${quota} usage=${usage.error ? undefined : usage.data} />`],
+          ...(usage.data?.callerLimits ?? []).map((each) => [
+            `Limit of ${each.limit?.caller}`,
+            html`<${CallerUse} usage=${each} />`,
+          ]),
           ['Storage quota', html`<${StorageUse} quota=${quota} sizes=${sizes} />`],
         ]} />
         ${usage.error && html`<${Notice} tone="warn">${usage.error.message}<//>`}

@@ -1,4 +1,4 @@
-// The busiest namespaces, and the Traffic tab of one namespace.
+// The busiest namespaces and callers, and the Traffic tab of one namespace.
 import { call } from '../../lib/api.js';
 import { showKey } from '../../lib/bytes.js';
 import { duration, rate, size } from '../../lib/format.js';
@@ -13,6 +13,7 @@ import { Card } from '../../lib/ui.js';
 
 /**
  * @typedef {byssus.admin.v1.NamespaceTraffic} Load
+ * @typedef {byssus.admin.v1.CallerTraffic & {namespace: string}} CallerLoad
  * @typedef {byssus.admin.v1.HotKey} HotKey
  */
 
@@ -25,15 +26,28 @@ const both = ({ reads, writes }, figure) => (reads?.[figure] ?? 0) + (writes?.[f
 /** @param {byssus.admin.v1.Traffic} [traffic] */
 const p99 = (traffic) => (traffic?.p99Ms === undefined ? '–' : duration(traffic.p99Ms));
 
+/** @param {{namespace: string}} row */
+const namespaceLink = ({ namespace }) =>
+  namespace.startsWith('(')
+    ? html`<span class="muted">${namespace}</span>`
+    : html`<a href=${href(['data', namespace], { tab: 'traffic' })}><b>${namespace}</b></a>`;
+
+/** @type {import('../../lib/table.js').Column<CallerLoad>[]} */
+const CALLER_COLUMNS = [
+  {
+    title: 'Caller',
+    cell: ({ caller }) => (caller === '(other)' ? html`<span class="muted">${caller}</span>` : html`<code>${caller}</code>`),
+  },
+  { title: 'Namespace', cell: namespaceLink },
+  { title: 'Units', class: 'number', cell: (load) => rate(load.unitsPerSecond) },
+  { title: 'Reads', class: 'number', cell: (load) => rate(load.readsPerSecond) },
+  { title: 'Writes', class: 'number', cell: (load) => rate(load.writesPerSecond) },
+  { title: 'Throttled', class: 'number', cell: (load) => rate(load.throttledPerSecond) },
+];
+
 /** @type {import('../../lib/table.js').Column<Load>[]} */
 const LOAD_COLUMNS = [
-  {
-    title: 'Namespace',
-    cell: ({ namespace }) =>
-      namespace.startsWith('(')
-        ? html`<span class="muted">${namespace}</span>`
-        : html`<a href=${href(['data', namespace], { tab: 'traffic' })}><b>${namespace}</b></a>`,
-  },
+  { title: 'Namespace', cell: namespaceLink },
   { title: 'Reads', class: 'number', cell: ({ reads }) => rate(reads?.perSecond ?? 0) },
   { title: 'Read p99', class: 'number', cell: ({ reads }) => p99(reads) },
   { title: 'Writes', class: 'number', cell: ({ writes }) => rate(writes?.perSecond ?? 0) },
@@ -63,6 +77,19 @@ export function Busiest({ only }) {
   const title = only ? 'Load' : 'Busiest namespaces';
   return html`<${Card} title=${title} note="average of the last minute" flush>
     <${Table} label=${title} columns=${LOAD_COLUMNS} rows=${rows.slice(0, MAX_BUSIEST)} rowKey=${(/** @type {Load} */ load) => load.namespace} />
+  <//>
+  <${Callers} loads=${rows} all=${Boolean(only)} />`;
+}
+
+/** @param {{loads: Load[], all: boolean}} props */
+function Callers({ loads, all }) {
+  const rows = loads
+    .flatMap(({ namespace, callers }) => callers.map((caller) => ({ ...caller, namespace })))
+    .sort((a, b) => b.unitsPerSecond - a.unitsPerSecond);
+  if (rows.length === 0) return null;
+  return html`<${Card} title="Busiest callers" note="average of the last minute, including refused requests" flush>
+    <${Table} label="Busiest callers" columns=${CALLER_COLUMNS} rows=${all ? rows : rows.slice(0, MAX_BUSIEST)}
+      rowKey=${(/** @type {CallerLoad} */ load) => `${load.namespace} ${load.caller}`} />
   <//>`;
 }
 

@@ -46,6 +46,13 @@ export function ThroughputUse({ quota, usage }) {
     ${throttled && html`<${Badge} tone="warn" title="Callers request ${count(usage.askedPerSecond)} units/s">Throttled<//>`}`;
 }
 
+/** @param {{usage: byssus.admin.v1.CallerLimitUsage}} props */
+export function CallerUse({ usage: { limit, askedPerSecond, takenPerSecond } }) {
+  const [units, taken] = [Number(limit?.unitsPerSecond), Number(takenPerSecond)];
+  return html`<${Use} label="Limit of ${limit?.caller}" fraction=${taken / units} text="${compact(taken)} of ${compact(units)} units/s" />${' '}
+    ${Number(askedPerSecond) > units && html`<${Badge} tone="warn" title="It requests ${count(askedPerSecond)} units/s">Throttled<//>`}`;
+}
+
 /** @param {{quota?: byssus.admin.v1.Quota, sizes?: Sizes}} props */
 export function StorageUse({ quota, sizes }) {
   const limit = Number(quota?.storedBytes ?? 0);

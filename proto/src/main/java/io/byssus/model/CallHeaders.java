@@ -28,6 +28,10 @@ public final class CallHeaders {
   public static final Metadata.Key<String> CALLER =
       Metadata.Key.of("x-byssus-caller", Metadata.ASCII_STRING_MARSHALLER);
 
+  /** The name under which quotas count a client without an identity; see {@link CallerNames}. */
+  public static final Metadata.Key<String> CALLER_NAME =
+      Metadata.Key.of("x-byssus-caller-name", Metadata.ASCII_STRING_MARSHALLER);
+
   /** An opaque token with the positions of a client's writes; both ways. */
   public static final Metadata.Key<String> SESSION =
       Metadata.Key.of("x-byssus-session", Metadata.ASCII_STRING_MARSHALLER);

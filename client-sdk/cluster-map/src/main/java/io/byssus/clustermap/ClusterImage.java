@@ -75,7 +75,9 @@ public final class ClusterImage {
             served.put(entry.getServedAs(), entry);
           }
           namespacesInUse.set(entry.getRules().getNamespaceId());
-          namespacesWithQuota.set(entry.getRules().getNamespaceId(), entry.hasQuota());
+          namespacesWithQuota.set(
+              entry.getRules().getNamespaceId(),
+              entry.hasQuota() || entry.getCallerLimitsCount() > 0);
         }
         case DELETED -> deletedByName.merge(name, entry, ClusterImage::laterDeleted);
         case DROPPING, DROPPED -> namespacesToDrop.add(entry.getRules().getNamespaceId());
@@ -322,7 +324,7 @@ public final class ClusterImage {
     return id > 0 && namespacesInUse.get(id);
   }
 
-  /** Whether a namespace in use has a quota. */
+  /** Whether a namespace in use has a quota, or a limit for any caller. */
   public boolean hasQuota(int id) {
     return id > 0 && namespacesWithQuota.get(id);
   }

@@ -66,6 +66,7 @@ public final class PeerChannel extends ManagedChannel {
     String target = "dns:///" + address.replace("[", "%5B").replace("]", "%5D");
     NettyChannelBuilder builder =
         NettyChannelBuilder.forTarget(target, credentials.grpc())
+            .intercept(credentials.interceptors())
             .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) SIGN_OF_LIFE.toMillis())
             .keepAliveTime(KEEP_ALIVE.toNanos(), TimeUnit.NANOSECONDS)
             .keepAliveTimeout(SIGN_OF_LIFE.toNanos(), TimeUnit.NANOSECONDS)

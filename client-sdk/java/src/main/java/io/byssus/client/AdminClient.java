@@ -1,5 +1,6 @@
 package io.byssus.client;
 
+import io.byssus.client.admin.CallerLimit;
 import io.byssus.client.admin.ClusterDescription;
 import io.byssus.client.admin.ClusterSettings;
 import io.byssus.client.admin.NamespaceDescription;
@@ -313,6 +314,30 @@ public final class AdminClient {
         call(
             AdminServiceGrpc.getGetQuotaUsageMethod(),
             GetQuotaUsageRequest.newBuilder().setNamespace(namespace).build()));
+  }
+
+  /**
+   * Limits one caller in a namespace, whether or not the namespace has a quota. A namespace can
+   * have 100 such limits.
+   *
+   * @param caller as in {@link CallerLimit#caller}
+   * @param unitsPerSecond up to 1,000,000,000; 0 removes the limit
+   * @throws NamespaceNotFoundException if there is no namespace of this name
+   */
+  public void setCallerLimit(String namespace, String caller, long unitsPerSecond) {
+    call(
+        AdminServiceGrpc.getSetCallerLimitMethod(),
+        AdminCodec.callerLimit(namespace, caller, unitsPerSecond));
+  }
+
+  /**
+   * The limits of a namespace's callers, ordered by caller.
+   *
+   * @throws NamespaceNotFoundException if there is no namespace of this name
+   */
+  public List<CallerLimit> callerLimits(String namespace) {
+    var request = GetQuotaUsageRequest.newBuilder().setNamespace(namespace).build();
+    return AdminCodec.callerLimits(call(AdminServiceGrpc.getGetQuotaUsageMethod(), request));
   }
 
   /** Of the cluster's Kafka topics and {@code others}, those with less replication than the log. */

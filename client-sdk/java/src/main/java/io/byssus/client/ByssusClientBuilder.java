@@ -6,6 +6,7 @@ import io.byssus.client.calls.Durations;
 import io.byssus.client.internal.RequestIds;
 import io.byssus.client.internal.WarningLog;
 import io.byssus.clustermap.tls.TokenFile;
+import io.byssus.model.CallerNames;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,6 +39,7 @@ public final class ByssusClientBuilder {
   boolean directReads;
   int maxOpenWrites = 10_000;
   long maxOpenWriteBytes = 64L * 1024 * 1024;
+  private String callerName = "";
   private boolean tls;
   private Optional<Path> tlsDirectory = Optional.empty();
   private Optional<Supplier<String>> token = Optional.empty();
@@ -94,6 +96,23 @@ public final class ByssusClientBuilder {
   /** As {@link #token(Supplier)}, with a token that is read from a file, which can be replaced. */
   public ByssusClientBuilder tokenFile(Path file) {
     return token(new TokenFile(Objects.requireNonNull(file)));
+  }
+
+  /**
+   * Sets the name under which quotas and traffic reports count this client, such as the name of its
+   * service. Clients with the same name are one caller, and so are all clients without one. The
+   * cluster ignores the name of a client that has a token or a certificate.
+   *
+   * @param name 1 to 64 of A-Z, a-z, 0-9 and . _ -
+   * @throws IllegalArgumentException if the name is invalid
+   */
+  public ByssusClientBuilder callerName(String name) {
+    Optional<String> problem = CallerNames.problem(name);
+    if (problem.isPresent()) {
+      throw new IllegalArgumentException("a caller name " + problem.get() + "; got '" + name + "'");
+    }
+    this.callerName = name;
+    return this;
   }
 
   /** How long reads may take unless their options say otherwise; default 5 s. */
@@ -237,8 +256,10 @@ public final class ByssusClientBuilder {
       throw new IllegalArgumentException(
           "a token is never sent without TLS; call tls(directory) or tls() as well");
     }
-    return tls
-        ? ClientSecurity.tls(endpoints, tlsDirectory, token, nanoTime)
-        : ClientSecurity.plaintext(endpoints);
+    ClientSecurity security =
+        tls
+            ? ClientSecurity.tls(endpoints, tlsDirectory, token, nanoTime)
+            : ClientSecurity.plaintext(endpoints);
+    return security.named(callerName);
   }
 }

@@ -2,6 +2,7 @@ package io.byssus.client;
 
 import io.byssus.client.admin.NamespaceDescription;
 import io.byssus.client.internal.admin.StatusCodec;
+import io.byssus.client.status.CallerRates;
 import io.byssus.client.status.HealthReport;
 import io.byssus.client.status.NamespaceRates;
 import io.byssus.client.status.TrafficSample;
@@ -20,6 +21,7 @@ import io.byssus.proto.admin.v1.GetTrafficRequest;
 import io.byssus.proto.admin.v1.ListHotKeysRequest;
 import io.byssus.proto.admin.v1.ListNamespaceTrafficRequest;
 import io.byssus.proto.admin.v1.ListNamespacesRequest;
+import io.byssus.proto.admin.v1.NamespaceTraffic;
 import io.byssus.proto.admin.v1.StatusServiceGrpc;
 import io.byssus.proto.definitions.v1.DefinitionServiceGrpc;
 import io.byssus.proto.definitions.v1.ListDefinitionsRequest;
@@ -27,6 +29,7 @@ import io.byssus.proto.definitions.v1.ListDefinitionsResponse;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 
 /** The health, traffic and sizes of a cluster. Methods throw as those of {@link AdminClient} do. */
@@ -111,13 +114,25 @@ public final class StatusClient {
 
   /** The busiest namespaces of the last minute that the caller may describe, busiest first. */
   public List<NamespaceRates> busiestNamespaces() {
+    return namespaceTraffic().stream().map(StatusCodec::load).toList();
+  }
+
+  /**
+   * The ten busiest callers of each of the {@link #busiestNamespaces}, and the sum of its others,
+   * ordered by request units, busiest first.
+   */
+  public List<CallerRates> busiestCallers() {
+    return namespaceTraffic().stream()
+        .flatMap(StatusCodec::callers)
+        .sorted(Comparator.comparingDouble(CallerRates::unitsPerSecond).reversed())
+        .toList();
+  }
+
+  private List<NamespaceTraffic> namespaceTraffic() {
     return call(
             AdminServiceGrpc.getListNamespaceTrafficMethod(),
             ListNamespaceTrafficRequest.getDefaultInstance())
-        .getNamespacesList()
-        .stream()
-        .map(StatusCodec::load)
-        .toList();
+        .getNamespacesList();
   }
 
   /** Up to ten of a namespace's most requested partition keys, from a sample of the last minute. */

@@ -127,7 +127,8 @@ record IngestConfig(
                 List.of(some.split(",")),
                 namespace.orElseThrow(),
                 given.take("seen.tls").orElse(""),
-                given.take("seen.tokenFile").orElse("")));
+                given.take("seen.tokenFile").orElse(""),
+                given.take("seen.callerName").orElse("")));
   }
 
   /**

@@ -38,7 +38,8 @@ record TableIngestConfig(
                 List.of(given.require("endpoints").split(",")),
                 "",
                 given.take("tls").orElse(""),
-                given.take("tokenFile").orElse("")),
+                given.take("tokenFile").orElse(""),
+                given.take("callerName").orElse("")),
             given.require("source").replaceFirst("(?i)^ChangeSource/", ""),
             given
                 .take("tables")

@@ -3,6 +3,7 @@ package io.byssus.runtime;
 import com.google.common.collect.Sets;
 import io.byssus.model.Limits;
 import io.byssus.runtime.config.HostPort;
+import io.byssus.runtime.quotas.CallerName;
 import io.grpc.BindableService;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
@@ -290,7 +291,7 @@ public final class GrpcListener implements AutoCloseable {
             unaryByBatch.forEach(
                 (batch, unary) ->
                     any.intercept(new BatchedCalls(batch, unary, metrics, mostCalls)));
-            any.intercept(resting).intercept(new ErrorInterceptor());
+            any.intercept(resting).intercept(new ErrorInterceptor()).intercept(new CallerName());
             guard.ifPresent(any::intercept);
             any.intercept(admission).intercept(new RequestIdInterceptor());
             services.forEach(service -> any.addService(MalformedRequests.asNull(service)));

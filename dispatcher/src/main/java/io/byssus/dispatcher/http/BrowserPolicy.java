@@ -37,7 +37,7 @@ record BrowserPolicy(HttpConfig config, boolean enforced) {
       "authorization, content-type, content-encoding, connect-protocol-version, connect-timeout-ms,"
           + " connect-content-encoding, connect-accept-encoding, x-request-id, x-user-agent,"
           + " x-byssus-criticality, x-byssus-session, idempotency-key, if-match, if-none-match,"
-          + " last-event-id";
+          + " last-event-id, x-byssus-caller-name";
   private static final int PREFLIGHT_SECONDS = 600;
 
   /** Adds the headers of every response. */

@@ -32,7 +32,11 @@ final class HttpCall extends ClientCall.Listener<Message> {
 
   /** No other header reaches the services, so a client cannot set an internal one. */
   private static final List<Metadata.Key<String>> FORWARDED =
-      List.of(CallHeaders.AUTHORIZATION, CallHeaders.CRITICALITY, CallHeaders.IDEMPOTENCY_KEY);
+      List.of(
+          CallHeaders.AUTHORIZATION,
+          CallHeaders.CALLER_NAME,
+          CallHeaders.CRITICALITY,
+          CallHeaders.IDEMPOTENCY_KEY);
 
   private static final List<Metadata.Key<String>> RETURNED =
       List.of(CallHeaders.SESSION, CallHeaders.IDEMPOTENCY_KEY);

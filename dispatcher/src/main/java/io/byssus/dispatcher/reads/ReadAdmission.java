@@ -7,6 +7,7 @@ import io.byssus.clustermap.reads.CallDeadline;
 import io.byssus.clustermap.reads.ScanRelay;
 import io.byssus.dispatcher.calls.NamespaceResolver;
 import io.byssus.proto.internal.v1.NamespaceEntry;
+import io.byssus.runtime.quotas.CallerName;
 import io.byssus.runtime.quotas.QuotaGate;
 import io.grpc.Context;
 import java.util.concurrent.CompletableFuture;
@@ -23,6 +24,7 @@ record ReadAdmission(NamespaceResolver namespaces, QuotaGate quotas) {
       CallDeadline deadline,
       Function<NamespaceEntry, CompletableFuture<T>> read) {
     Context context = Context.current();
+    String caller = CallerName.current();
     return namespaces
         .readable(name, deadline)
         .thenCompose(
@@ -32,8 +34,9 @@ record ReadAdmission(NamespaceResolver namespaces, QuotaGate quotas) {
                   .requests()
                   .read(
                       namespace.getRules().getNamespaceId(),
+                      caller,
                       partitionKey,
-                      () -> charged(context, namespace, deadline, read));
+                      () -> charged(context, namespace, caller, deadline, read));
             });
   }
 
@@ -46,50 +49,52 @@ record ReadAdmission(NamespaceResolver namespaces, QuotaGate quotas) {
       CallDeadline deadline,
       Function<NamespaceEntry, CompletableFuture<T>> read) {
     Context context = Context.current();
+    String caller = CallerName.current();
     return namespaces
         .readable(name, deadline)
         .thenCompose(
             namespace -> {
               ClusterImage.checkId(namespace, expectedId);
-              return charged(context, namespace, deadline, read);
+              return charged(context, namespace, caller, deadline, read);
             });
   }
 
   /** Completes when a streamed scan may start. */
   CompletableFuture<NamespaceEntry> scan(
-      String name, ByteString partitionKey, CallDeadline deadline) {
+      String name, String caller, ByteString partitionKey, CallDeadline deadline) {
     return namespaces
         .readable(name, deadline)
         .thenCompose(
             namespace ->
                 quotas
-                    .enter(namespace, 1, deadline.remainingNanos())
+                    .enter(namespace, caller, 1, deadline.remainingNanos())
                     .whenComplete(
                         (entered, refusal) ->
                             quotas
                                 .requests()
                                 .scan(
                                     namespace.getRules().getNamespaceId(),
+                                    caller,
                                     partitionKey,
                                     refusal != null))
                     .thenApply(entered -> namespace));
   }
 
   /** Every chunk costs by its size. The unit paid at the start counts toward the last one. */
-  ScanRelay.Toll toll(NamespaceEntry namespace) {
+  ScanRelay.Toll toll(NamespaceEntry namespace, String caller) {
     return new ScanRelay.Toll() {
       @Override
       public CompletableFuture<Void> pay(IntSupplier bytes) {
-        return quotas.goOn(namespace, count(bytes.getAsInt()));
+        return quotas.goOn(namespace, caller, count(bytes.getAsInt()));
       }
 
       @Override
       public void payLast(IntSupplier bytes) {
-        quotas.payMore(namespace, count(bytes.getAsInt()) - 1);
+        quotas.payMore(namespace, caller, count(bytes.getAsInt()) - 1);
       }
 
       private long count(int bytes) {
-        quotas.requests().scanned(namespace.getRules().getNamespaceId(), bytes);
+        quotas.requests().scanned(namespace.getRules().getNamespaceId(), caller, bytes);
         return QuotaGate.readUnits(bytes);
       }
     };
@@ -98,13 +103,14 @@ record ReadAdmission(NamespaceResolver namespaces, QuotaGate quotas) {
   private <T extends MessageLite> CompletableFuture<T> charged(
       Context context,
       NamespaceEntry namespace,
+      String caller,
       CallDeadline deadline,
       Function<NamespaceEntry, CompletableFuture<T>> read) {
     return QuotaGate.counts(namespace)
         ? quotas
-            .enter(namespace, 1, deadline.remainingNanos())
+            .enter(namespace, caller, 1, deadline.remainingNanos())
             .thenCompose(entered -> in(context, namespace, read))
-            .whenComplete((answer, failure) -> payRest(namespace, answer))
+            .whenComplete((answer, failure) -> payRest(namespace, caller, answer))
         : in(context, namespace, read);
   }
 
@@ -120,9 +126,9 @@ record ReadAdmission(NamespaceResolver namespaces, QuotaGate quotas) {
     }
   }
 
-  private void payRest(NamespaceEntry namespace, MessageLite answer) {
+  private void payRest(NamespaceEntry namespace, String caller, MessageLite answer) {
     if (answer != null) {
-      quotas.payMore(namespace, QuotaGate.readUnits(answer.getSerializedSize()) - 1);
+      quotas.payMore(namespace, caller, QuotaGate.readUnits(answer.getSerializedSize()) - 1);
     }
   }
 }

@@ -40,6 +40,7 @@ import io.byssus.proto.kv.v1.ScanShardResponse;
 import io.byssus.proto.log.v1.WriterStamp;
 import io.byssus.runtime.CallCriticality;
 import io.byssus.runtime.Rpcs;
+import io.byssus.runtime.quotas.CallerName;
 import io.byssus.runtime.quotas.QuotaGate;
 import io.byssus.runtime.quotas.RequestCounter;
 import io.grpc.Context;
@@ -311,9 +312,11 @@ public final class ReadPath {
       ByteString partitionKey,
       Function<NamespaceEntry, ScanPlan<?, ?, A>> plan) {
     CallDeadline resolving = CallDeadline.of(Context.current(), nanoTime);
+    String caller = CallerName.current();
     admission
-        .scan(name, partitionKey, resolving)
-        .thenAccept(namespace -> relay.start(plan.apply(namespace), admission.toll(namespace)))
+        .scan(name, caller, partitionKey, resolving)
+        .thenAccept(
+            namespace -> relay.start(plan.apply(namespace), admission.toll(namespace, caller)))
         .exceptionally(
             failure -> {
               relay.fail(failure);

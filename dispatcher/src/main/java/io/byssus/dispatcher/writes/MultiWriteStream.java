@@ -61,7 +61,8 @@ final class MultiWriteStream extends WriteStream<MultiWriteRequest> {
         .image()
         .namespace(entry.getNamespaceId())
         .filter(QuotaGate::counts)
-        .map(namespace -> Math.max(1, namespace.getQuota().getUnitsPerSecond() / CHUNKS_PER_SECOND))
+        .map(namespace -> QuotaGate.lowestLimit(namespace, callerName()))
+        .map(limit -> Math.max(1, limit / CHUNKS_PER_SECOND))
         .orElse(Long.MAX_VALUE);
   }
 }

@@ -1,5 +1,6 @@
 package io.byssus.dispatcher.writes;
 
+import com.google.protobuf.ByteString;
 import io.byssus.clustermap.reads.CallDeadline;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,6 +56,11 @@ final class OpenEntry {
   synchronized int add(OpenWrite write) {
     writes.add(write);
     return open++;
+  }
+
+  /** Counts a write in the traffic of the namespace and the caller. */
+  void count(ByteString partitionKey, int bytes) {
+    owner.parts.quotas.requests().write(countedId, owner.caller, partitionKey, bytes);
   }
 
   synchronized void setTimer(Future<?> scheduled) {

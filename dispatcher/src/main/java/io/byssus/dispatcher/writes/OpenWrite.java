@@ -110,7 +110,7 @@ final class OpenWrite implements ShardWriter.Opening, LogAppender.Logged {
       return 0;
     }
     int size = write.getSerializedSize();
-    parts().quotas.requests().write(entry.countedId, write.getPartitionKey(), size);
+    entry.count(write.getPartitionKey(), size);
     WriteChecks.check(write, batch, rules);
     parts().full.admit(rules, write);
     admittedBytes = size;

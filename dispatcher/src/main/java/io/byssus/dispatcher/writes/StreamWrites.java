@@ -5,6 +5,7 @@ import io.byssus.dispatcher.calls.NamespaceResolver;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.internal.v1.NamespaceEntry;
+import io.byssus.runtime.quotas.CallerName;
 import io.grpc.Context;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -35,6 +36,7 @@ final class StreamWrites {
 
   final WriteParts parts;
   final WriteResults results;
+  final String caller = CallerName.current();
 
   /** Orders the writes without a stamp; null in a unary call. */
   final RecordOrder order;
@@ -135,7 +137,7 @@ final class StreamWrites {
     long reserved = Math.min(entry.allowedNanos / 2, MAX_QUOTA_WAIT_NANOS);
     long left = entry.deadline.remainingNanos();
     long listens = order == null ? left : 2 * Math.min(left - reserved, MAX_QUOTA_WAIT_NANOS);
-    return parts.quotas.enter(namespace, units, Math.max(0, listens));
+    return parts.quotas.enter(namespace, caller, units, Math.max(0, listens));
   }
 
   private void enqueue(List<OpenWrite> writes) {

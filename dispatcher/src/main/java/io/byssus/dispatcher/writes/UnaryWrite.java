@@ -50,11 +50,17 @@ public final class UnaryWrite implements WriteResults {
             intent.batch(),
             options.hasStamp() ? Stamps.toLog(options.getStamp()) : null,
             0);
+    int attributed = parts.mayThrottle(intent.namespace()) ? bytes : 0;
+    if (attributed > 0) {
+      parts.budget.checkShare(writes.caller, bytes, CallCriticality.current());
+    }
     parts.budget.take(bytes, CallCriticality.current());
+    parts.budget.attribute(writes.caller, attributed);
     call.response.whenComplete(
         (response, failure) -> {
           write.end();
           parts.budget.giveBack(bytes);
+          parts.budget.attribute(writes.caller, -attributed);
         });
     writes.take(entry);
     return call.response;

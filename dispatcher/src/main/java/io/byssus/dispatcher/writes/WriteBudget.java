@@ -5,6 +5,8 @@ import io.byssus.model.ErrorCode;
 import io.byssus.model.Limits;
 import io.byssus.proto.kv.v1.Criticality;
 import io.byssus.runtime.CallCriticality;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -14,6 +16,9 @@ import java.util.concurrent.atomic.AtomicLong;
 final class WriteBudget {
   private final long maxBytes;
   private final AtomicLong inHand = new AtomicLong();
+
+  /** The bytes of the calls that write to a namespace with a quota. No value is 0. */
+  private final Map<String, Long> byCaller = new ConcurrentHashMap<>();
 
   /** A budget of so many bytes, and no less than a few of the largest batches. */
   WriteBudget(long maxBytes) {
@@ -27,7 +32,7 @@ final class WriteBudget {
    * @throws ByssusException OVERLOADED where there is no room for it
    */
   void take(long bytes, Criticality criticality) {
-    long allowed = maxBytes * CallCriticality.share(criticality, 100) / 100;
+    long allowed = allowed(criticality);
     if (inHand.addAndGet(bytes) > allowed) {
       inHand.addAndGet(-bytes);
       throw new ByssusException(
@@ -35,6 +40,33 @@ final class WriteBudget {
           "this write would take the dispatcher's writes in flight over their limit of "
               + allowed
               + " bytes; retry later");
+    }
+  }
+
+  private long allowed(Criticality criticality) {
+    return maxBytes * CallCriticality.share(criticality, 100) / 100;
+  }
+
+  /**
+   * Checks a write that may have to wait for a quota. A caller may not hold more than remains free,
+   * so that its waiting writes leave room for those of others.
+   *
+   * @throws ByssusException OVERLOADED
+   */
+  void checkShare(String caller, long bytes, Criticality criticality) {
+    long held = byCaller.getOrDefault(caller, 0L);
+    if (held > 0 && held + bytes > allowed(criticality) - inHand.get()) {
+      throw new ByssusException(
+          ErrorCode.OVERLOADED,
+          "caller '%s' already has %d bytes of writes in flight or waiting for a quota, which is its share of the dispatcher's memory; retry later"
+              .formatted(caller, held));
+    }
+  }
+
+  /** Adds bytes to those that {@link #checkShare} counts for a caller, or subtracts them. */
+  void attribute(String caller, long bytes) {
+    if (bytes != 0) {
+      byCaller.merge(caller, bytes, (held, more) -> held + more == 0 ? null : held + more);
     }
   }
 

@@ -39,6 +39,7 @@ public final class WriteParts {
   final DispatcherMetrics metrics;
   final FullNamespaces full;
   private final LogHost logHost;
+  private final Supplier<ClusterImage> map;
 
   /**
    * Creates the parts and registers their gauges.
@@ -88,6 +89,7 @@ public final class WriteParts {
     this.metrics = metrics;
     this.full = full;
     this.logHost = logHost;
+    this.map = map;
     metrics.gauge(
         "byssus.dispatcher.writes.waiting",
         "Writes waiting because their shard has the maximum number of writes in flight",
@@ -118,4 +120,10 @@ public final class WriteParts {
             handOvers);
     return done;
   }
+
+  /** Whether writes to a namespace may have to wait for a quota or a caller's limit. */
+  boolean mayThrottle(String namespace) {
+    return map.get().namespace(namespace).filter(QuotaGate::counts).isPresent();
+  }
+
 }

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.byssus.clustermap.reads.CallDeadline;
 import io.byssus.model.ByssusException;
 import io.byssus.model.Stamps;
-import io.byssus.proto.kv.v1.Criticality;
 import io.byssus.proto.kv.v1.StreamedWrite;
 import io.byssus.proto.kv.v1.WriteEntry;
 import io.byssus.proto.kv.v1.WriteStreamOpened;
@@ -55,6 +54,13 @@ abstract class WriteStream<Q> implements StreamObserver<Q> {
   private final Object lock = new Object();
   private int heldWrites;
   private long heldBytes;
+
+  /**
+   * The part of {@link #heldBytes} that counts for the caller's share. Results are sent in sums, so
+   * this assumes that the writes to namespaces without a quota end first.
+   */
+  private long attributedBytes;
+
   private boolean asked;
   private boolean receiving;
   private boolean over;
@@ -169,7 +175,7 @@ abstract class WriteStream<Q> implements StreamObserver<Q> {
       bytes += bytes(write);
     }
     try {
-      if (!hold(entry.getWritesCount(), bytes, entry.getCriticality())) {
+      if (!hold(entry, bytes)) {
         return;
       }
     } catch (ByssusException e) {
@@ -233,15 +239,29 @@ abstract class WriteStream<Q> implements StreamObserver<Q> {
   }
 
   /** Returns false if the stream is over; throws OVERLOADED if there is no memory. */
-  private boolean hold(int count, long bytes, Criticality criticality) {
+  private boolean hold(WriteEntry entry, long bytes) {
+    boolean mayThrottle = parts.mayThrottle(entry.getNamespace());
     synchronized (lock) {
       if (!over) {
-        parts.budget.take(bytes, criticality);
-        heldWrites += count;
+        if (mayThrottle) {
+          parts.budget.checkShare(callerName(), bytes, entry.getCriticality());
+        }
+        parts.budget.take(bytes, entry.getCriticality());
+        heldWrites += entry.getWritesCount();
         heldBytes += bytes;
+        setAttributed(attributedBytes + (mayThrottle ? bytes : 0));
       }
       return !over;
     }
+  }
+
+  private void setAttributed(long bytes) {
+    parts.budget.attribute(callerName(), bytes - attributedBytes);
+    attributedBytes = bytes;
+  }
+
+  String callerName() {
+    return writes.caller;
   }
 
   private void askForMore() {
@@ -270,6 +290,7 @@ abstract class WriteStream<Q> implements StreamObserver<Q> {
       heldWrites -= count;
       heldBytes -= bytes;
       parts.budget.giveBack(bytes);
+      setAttributed(Math.min(attributedBytes, heldBytes));
     }
     askForMore();
     endIfIdle();
@@ -301,6 +322,7 @@ abstract class WriteStream<Q> implements StreamObserver<Q> {
       }
       over = true;
       parts.budget.giveBack(heldBytes);
+      setAttributed(0);
       heldBytes = 0;
       heldWrites = 0;
     }

@@ -68,7 +68,8 @@ abstract class StreamScenario {
     DispatcherMetrics metrics = new DispatcherMetrics(new SimpleMeterRegistry());
     LogHost logHost = new LogHost(cluster -> log);
     logHost.follow(TestCluster.cluster());
-    quotas = new QuotaGate(() -> image, NodeRole.DISPATCHER, timer(), nanos::get, new Random(1));
+    quotas =
+        new QuotaGate(() -> image, NodeRole.DISPATCHER, timer(), nanos::get, new Random(1), 10_000);
     parts =
         new WriteParts(
             new NamespaceResolver(

@@ -4,6 +4,7 @@ import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.GrpcErrors;
 import io.byssus.proto.admin.v1.AdminServiceGrpc.AdminServiceImplBase;
+import io.byssus.proto.admin.v1.CallerLimitUsage;
 import io.byssus.proto.admin.v1.CreateNamespaceRequest;
 import io.byssus.proto.admin.v1.CreateNamespaceResponse;
 import io.byssus.proto.admin.v1.DeleteNamespaceRequest;
@@ -22,6 +23,8 @@ import io.byssus.proto.admin.v1.Namespace;
 import io.byssus.proto.admin.v1.NamespaceSizes;
 import io.byssus.proto.admin.v1.NamespaceSpec;
 import io.byssus.proto.admin.v1.NamespaceState;
+import io.byssus.proto.admin.v1.SetCallerLimitRequest;
+import io.byssus.proto.admin.v1.SetCallerLimitResponse;
 import io.byssus.proto.admin.v1.SetQuotaRequest;
 import io.byssus.proto.admin.v1.SetQuotaResponse;
 import io.byssus.proto.admin.v1.UndeleteNamespaceRequest;
@@ -37,6 +40,9 @@ final class FakeNamespaces extends AdminServiceImplBase {
   private static final long DAY = 86_400_000;
 
   private final Map<String, Namespace> namespaces = new ConcurrentSkipListMap<>();
+
+  /** The same for every namespace. */
+  private final Map<String, CallerLimitUsage> limits = new ConcurrentSkipListMap<>();
 
   /** How many brokers Kafka is said to have. */
   volatile int brokers = 3;
@@ -149,11 +155,25 @@ final class FakeNamespaces extends AdminServiceImplBase {
   }
 
   @Override
+  public void setCallerLimit(
+      SetCallerLimitRequest request, StreamObserver<SetCallerLimitResponse> observer) {
+    limits.put(
+        request.getLimit().getCaller(),
+        CallerLimitUsage.newBuilder().setLimit(request.getLimit()).build());
+    answer(observer, SetCallerLimitResponse.getDefaultInstance());
+  }
+
+  @Override
   public void getQuotaUsage(
       GetQuotaUsageRequest request, StreamObserver<GetQuotaUsageResponse> observer) {
     Namespace.Builder found = find(request.getNamespace(), NamespaceState.ACTIVE, observer);
     if (found != null) {
-      answer(observer, GetQuotaUsageResponse.newBuilder().setQuota(found.getQuota()).build());
+      answer(
+          observer,
+          GetQuotaUsageResponse.newBuilder()
+              .setQuota(found.getQuota())
+              .addAllCallerLimits(limits.values())
+              .build());
     }
   }
 

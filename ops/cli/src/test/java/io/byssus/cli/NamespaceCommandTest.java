@@ -141,6 +141,21 @@ class NamespaceCommandTest {
   }
 
   @Test
+  void aCallersLimitLeavesTheQuotaAsItIs() throws IOException {
+    run(0, "create places");
+    run(0, "quota places --units 5000");
+    run(0, "quota places --caller token:shop --units 50 --json --caller-name ops");
+    assertEquals(5_000, command.json().get("units_per_second").asLong());
+    assertEquals(50, command.json().at("/caller_limits/0/units_per_second").asLong());
+    run(0, "quota places");
+    assertTrue(command.text().contains("token:shop"), command.text());
+    run(2, "quota places --caller shop");
+    run(2, "quota places --caller shop --units 5 --count-only");
+    run(2, "quota places --caller-name token:shop");
+    assertTrue(command.errors().contains("--caller-name must be 1 to 64"), command::errors);
+  }
+
+  @Test
   void aWrongNameIsCalledWhatTheCommandCallsIt() {
     run(2, "create Places");
     assertTrue(command.errors().startsWith("byssus: NAME must be a letter a-z"), command::errors);

@@ -94,7 +94,7 @@ final class DispatcherSeat {
             map, this::mapOfNow, (name, limit) -> around.exists(name), Runnable::run);
     Clock stamps = new StampClock(logHost, around.clock());
     QuotaGate quotas =
-        new QuotaGate(map, NodeRole.DISPATCHER, around.timer(), nanoTime, around.random());
+        new QuotaGate(map, NodeRole.DISPATCHER, around.timer(), nanoTime, around.random(), 10_000);
     reads =
         new ReadPath(
             namespaces,

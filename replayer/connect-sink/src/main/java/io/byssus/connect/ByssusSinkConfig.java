@@ -2,6 +2,7 @@ package io.byssus.connect;
 
 import io.byssus.client.ByssusClient;
 import io.byssus.client.ByssusClientBuilder;
+import io.byssus.model.CallerNames;
 import io.byssus.model.NamespaceNames;
 import io.byssus.tables.KeyExpression;
 import java.nio.file.Path;
@@ -21,6 +22,7 @@ final class ByssusSinkConfig {
   static final String ENDPOINTS = "byssus.endpoints";
   static final String TLS = "byssus.tls";
   static final String TOKEN = "byssus.token";
+  static final String CALLER_NAME = "byssus.caller.name";
   static final String NAMESPACE = "byssus.namespace";
   static final String PARTITION_KEY = "byssus.partition.key";
   static final String SORT_KEY = "byssus.sort.key";
@@ -52,6 +54,13 @@ final class ByssusSinkConfig {
                   + TLS
                   + ". Use a config provider to keep it out of Kafka Connect's topics and REST"
                   + " responses.")
+          .define(
+              CALLER_NAME,
+              ConfigDef.Type.STRING,
+              null,
+              ByssusSinkConfig::checkCallerName,
+              ConfigDef.Importance.LOW,
+              "The name under which quotas count the tasks, if they have no token or certificate.")
           .define(
               NAMESPACE,
               ConfigDef.Type.STRING,
@@ -114,6 +123,7 @@ final class ByssusSinkConfig {
   ByssusClient connect() {
     ByssusClientBuilder builder =
         ByssusClient.builder().endpoints(config.getList(ENDPOINTS)).userAgent("kafka-connect");
+    Optional.ofNullable(config.getString(CALLER_NAME)).ifPresent(builder::callerName);
     token().ifPresent(token -> builder.token(() -> token));
     try {
       return tls()
@@ -122,6 +132,13 @@ final class ByssusSinkConfig {
           .build();
     } catch (IllegalArgumentException e) {
       throw new ConfigException("cannot connect to Byssus: " + e.getMessage());
+    }
+  }
+
+  private static void checkCallerName(String setting, Object value) {
+    Optional<String> problem = Optional.ofNullable((String) value).flatMap(CallerNames::problem);
+    if (problem.isPresent()) {
+      throw new ConfigException(setting, value, problem.get());
     }
   }
 

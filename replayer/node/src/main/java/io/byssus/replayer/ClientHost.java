@@ -54,6 +54,7 @@ final class ClientHost implements AutoCloseable {
               .retryPolicy(RetryPolicy.defaults().withAttemptTimeout(ATTEMPT_TIMEOUT))
               .closeTimeout(CLOSE_LIMIT)
               .userAgent("byssus-replayer")
+              .callerName("byssus-replayer")
               .build();
       close();
       endpoints = dispatchers;

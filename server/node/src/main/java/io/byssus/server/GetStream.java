@@ -21,6 +21,7 @@ import io.byssus.runtime.RequestId;
 import io.byssus.runtime.Rpcs;
 import io.byssus.runtime.access.Caller;
 import io.byssus.runtime.access.NamespaceIds;
+import io.byssus.runtime.quotas.CallerName;
 import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -61,6 +62,7 @@ final class GetStream implements StreamObserver<ShardGetStreamRequest> {
   private final NamespaceIds namespaces;
   private final Caller reader = Caller.current().checkingEachRequest();
   private final boolean direct = !PaidCalls.current();
+  private final String callerName = CallerName.current();
   private final GetStreams all;
   private final Executor loop;
   private final ServerCallStreamObserver<ShardGetStreamResponse> caller;
@@ -262,7 +264,7 @@ final class GetStream implements StreamObserver<ShardGetStreamRequest> {
     String error = answer.getError().getReason();
     all.answered(error, nanos);
     if (direct && !question.hasScan() && !error.equals(ErrorCode.PERMISSION_DENIED.name())) {
-      reads.count(question.getGet(), answer, nanos);
+      reads.count(question.getGet(), callerName, answer, nanos);
     }
     outbox.add(answer);
   }

@@ -9,6 +9,7 @@ import io.byssus.model.ErrorCode;
 import io.byssus.proto.admin.v1.NamespaceState;
 import io.byssus.proto.internal.v1.NamespaceEntry;
 import io.byssus.runtime.PaidCalls;
+import io.byssus.runtime.quotas.CallerName;
 import io.byssus.runtime.quotas.QuotaGate;
 import io.byssus.runtime.quotas.RequestCounter;
 import io.grpc.Context;
@@ -22,8 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
-import java.util.function.IntConsumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -122,25 +122,31 @@ final class NamespaceGate {
     ClusterImage image = map.get();
     Deadline deadline = Context.current().getDeadline();
     long listens = deadline == null ? Long.MAX_VALUE : deadline.timeRemaining(TimeUnit.NANOSECONDS);
-    return pays(image, namespaceId)
-        ? inUse(image, namespaceId)
-            .thenCompose(
-                known -> quotas.enter(image.namespace(namespaceId).orElseThrow(), 1, listens))
-            .thenRunAsync(() -> {}, Context.currentContextExecutor(waits.readers()))
-        : inUse(image, namespaceId);
+    if (!pays(image, namespaceId)) {
+      return inUse(image, namespaceId);
+    }
+    NamespaceEntry namespace = image.namespace(namespaceId).orElseThrow();
+    return quotas
+        .enter(namespace, CallerName.current(), 1, listens)
+        .thenRunAsync(() -> {}, Context.currentContextExecutor(waits.readers()));
   }
 
   /**
-   * Receives the sizes of answers to the call at hand, which cost more the larger they are; what is
-   * over the quota is paid back before the next call passes.
+   * Charges the current call for the size of its response, beyond the unit that {@link #pass} has
+   * charged. The caller's next request waits until that is paid.
    */
-  private IntConsumer toll(int namespaceId) {
+  <T extends MessageLite> CompletableFuture<T> charged(int namespaceId, CompletableFuture<T> read) {
     ClusterImage image = map.get();
     if (!pays(image, namespaceId)) {
-      return bytes -> {};
+      return read;
     }
     NamespaceEntry namespace = image.namespace(namespaceId).orElseThrow();
-    return bytes -> quotas.payMore(namespace, QuotaGate.readUnits(bytes) - 1);
+    String caller = CallerName.current();
+    return read.thenApply(
+        response -> {
+          quotas.payMore(namespace, caller, QuotaGate.readUnits(response.getSerializedSize()) - 1);
+          return response;
+        });
   }
 
   /**
@@ -149,27 +155,32 @@ final class NamespaceGate {
    */
   <T extends MessageLite> CompletableFuture<T> metered(
       int namespaceId, ByteString partitionKey, Supplier<CompletableFuture<T>> read) {
-    if (PaidCalls.current()) {
-      return read.get();
-    }
-    IntConsumer toll = toll(namespaceId);
-    return requests()
-        .read(namespaceId, partitionKey, read)
-        .thenApply(
-            response -> {
-              toll.accept(response.getSerializedSize());
-              return response;
-            });
+    return PaidCalls.current()
+        ? read.get()
+        : charged(
+            namespaceId, requests().read(namespaceId, CallerName.current(), partitionKey, read));
   }
 
-  /** Like {@link #metered}, for a streamed scan; returns the receiver of its chunks. */
-  Consumer<MessageLite> meteredScan(int namespaceId, ByteString partitionKey) {
+  /**
+   * Like {@link #metered}, for a streamed scan. The result receives each chunk, and returns a
+   * future that completes when the next chunk may be read.
+   */
+  Function<MessageLite, CompletableFuture<Void>> meteredScan(
+      int namespaceId, ByteString partitionKey) {
+    CompletableFuture<Void> free = CompletableFuture.completedFuture(null);
     if (PaidCalls.current()) {
-      return chunk -> {};
+      return chunk -> free;
     }
-    requests().scan(namespaceId, partitionKey, false);
-    IntConsumer toll = toll(namespaceId).andThen(bytes -> requests().scanned(namespaceId, bytes));
-    return chunk -> toll.accept(chunk.getSerializedSize());
+    String caller = CallerName.current();
+    requests().scan(namespaceId, caller, partitionKey, false);
+    return chunk -> {
+      requests().scanned(namespaceId, caller, chunk.getSerializedSize());
+      long units = QuotaGate.readUnits(chunk.getSerializedSize()) - 1;
+      ClusterImage image = map.get();
+      return units > 0 && image.hasQuota(namespaceId)
+          ? quotas.goOn(image.namespace(namespaceId).orElseThrow(), caller, units)
+          : free;
+    };
   }
 
   RequestCounter requests() {

@@ -51,24 +51,27 @@ final class PointReads {
    */
   CompletableFuture<GetResponse> read(ShardGetRequest request, Executor loop) {
     Replica replica = check(request);
-    return namespaces
-        .pass(replica, request.getNamespaceId())
-        .thenCompose(
-            known ->
-                views.readFromMemory(
-                    replica,
-                    request.getView(),
-                    loop,
-                    readable -> RecordReads.getFromMemory(readable, request),
-                    readable -> RecordReads.get(readable, request)));
+    return namespaces.charged(
+        request.getNamespaceId(),
+        namespaces
+            .pass(replica, request.getNamespaceId())
+            .thenCompose(
+                known ->
+                    views.readFromMemory(
+                        replica,
+                        request.getView(),
+                        loop,
+                        readable -> RecordReads.getFromMemory(readable, request),
+                        readable -> RecordReads.get(readable, request))));
   }
 
   /** Counts a streamed read that came directly from a client. */
-  void count(ShardGetRequest request, ShardGetAnswer answer, long nanos) {
+  void count(ShardGetRequest request, String caller, ShardGetAnswer answer, long nanos) {
     namespaces
         .requests()
         .read(
             request.getNamespaceId(),
+            caller,
             request.getKey().getPartitionKey(),
             answer.getRecord().getSerializedSize(),
             nanos,

@@ -35,6 +35,7 @@ import io.byssus.proto.kv.v1.ReadChunkResponse;
 import io.byssus.runtime.PaidCalls;
 import io.byssus.runtime.Rpcs;
 import io.byssus.runtime.access.NamespaceIds;
+import io.byssus.runtime.quotas.CallerName;
 import io.byssus.runtime.quotas.RequestCounter;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
@@ -43,7 +44,6 @@ import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -116,7 +116,11 @@ final class ReadService implements BindableService {
         ? read.get()
         : namespaces
             .requests()
-            .read(request.getNamespaceId(), request.getKey().getPartitionKey(), read);
+            .read(
+                request.getNamespaceId(),
+                CallerName.current(),
+                request.getKey().getPartitionKey(),
+                read);
   }
 
   /** Runs on gRPC's event loop. */
@@ -227,22 +231,25 @@ final class ReadService implements BindableService {
   private CompletableFuture<ReadChangesResponse> readChanges(ShardReadChangesRequest request) {
     Replica replica = host.replica(request.getView().getShard());
     ShardChecks.check(request);
-    return namespaces
-        .pass(replica, request.getRead().getNamespaceId())
-        .thenCompose(known -> changes.poll(replica, request));
+    int id = request.getRead().getNamespaceId();
+    return namespaces.charged(
+        id, namespaces.pass(replica, id).thenCompose(known -> changes.poll(replica, request)));
   }
 
   private CompletableFuture<ReadChunkResponse> readChunk(ShardReadChunkRequest request) {
     Replica replica = host.replica(request.getView().getShard());
     ShardChecks.check(request);
-    return namespaces
-        .pass(replica, request.getRead().getNamespaceId())
-        .thenCompose(
-            known ->
-                views.read(
-                    replica,
-                    request.getView(),
-                    readable -> readable.shard().changes().chunk(request.getRead())));
+    int id = request.getRead().getNamespaceId();
+    return namespaces.charged(
+        id,
+        namespaces
+            .pass(replica, id)
+            .thenCompose(
+                known ->
+                    views.read(
+                        replica,
+                        request.getView(),
+                        readable -> readable.shard().changes().chunk(request.getRead()))));
   }
 
   private <T extends MessageLite> void stream(
@@ -252,9 +259,9 @@ final class ReadService implements BindableService {
       ByteString partitionKey,
       RecordWalk<T> walk,
       ServerCallStreamObserver<T> caller) {
-    Consumer<MessageLite> chunks = namespaces.meteredScan(namespaceId, partitionKey);
+    var chunks = namespaces.meteredScan(namespaceId, partitionKey);
     RecordStream<T> stream =
-        new RecordStream<>(replica, view, views, walk, caller, chunks::accept, streams);
+        new RecordStream<>(replica, view, views, walk, caller, chunks, streams);
     orError(namespaces.pass(replica, namespaceId).thenRun(stream::start), caller);
   }
 

@@ -3,6 +3,7 @@ package io.byssus.server;
 import io.byssus.clustermap.Threads;
 import io.byssus.model.ByssusException;
 import io.byssus.runtime.PaidCalls;
+import io.byssus.runtime.quotas.CallerName;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import java.time.Duration;
@@ -42,7 +43,7 @@ final class ReadWaits implements AutoCloseable {
    * lasts keeps what every child of it once listened to.
    */
   Context.CancellableContext within(long timeout, TimeUnit unit) {
-    return PaidCalls.in(Context.ROOT).withDeadlineAfter(timeout, unit, timer);
+    return CallerName.in(PaidCalls.in(Context.ROOT)).withDeadlineAfter(timeout, unit, timer);
   }
 
   /** Fires what must not block. */

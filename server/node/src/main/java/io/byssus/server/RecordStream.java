@@ -7,11 +7,12 @@ import io.byssus.storage.Shard;
 import io.byssus.storage.ShardScan;
 import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
@@ -43,7 +44,7 @@ final class RecordStream<T> {
   private final ReadViews views;
   private final RecordWalk<T> walk;
   private final ServerCallStreamObserver<T> caller;
-  private final Consumer<T> sending;
+  private final Function<? super T, CompletableFuture<Void>> sending;
   private final Executor threads;
   private final Context context = Context.current();
 
@@ -56,13 +57,16 @@ final class RecordStream<T> {
   /** How many records were taken. For bursts alone. */
   private long sent;
 
+  /** Completes when the quota has admitted the last piece. */
+  private volatile CompletableFuture<Void> paid = CompletableFuture.completedFuture(null);
+
   private boolean busy;
   private volatile boolean ended;
 
   /**
    * Sets itself up to be told when the caller is ready: to be made within the call's handler.
    *
-   * @param sending receives each piece before it goes
+   * @param sending receives each piece before it goes; the next one waits for the result
    * @param threads where bursts run
    */
   RecordStream(
@@ -71,7 +75,7 @@ final class RecordStream<T> {
       ReadViews views,
       RecordWalk<T> walk,
       ServerCallStreamObserver<T> caller,
-      Consumer<T> sending,
+      Function<? super T, CompletableFuture<Void>> sending,
       Executor threads) {
     this.replica = replica;
     this.view = view;
@@ -107,7 +111,7 @@ final class RecordStream<T> {
 
   /** Has a burst run, unless one is about to or does. */
   private synchronized void goOn() {
-    if (readable == null || ended || busy || !caller.isReady()) {
+    if (readable == null || ended || busy || !paid.isDone() || !caller.isReady()) {
       return;
     }
     busy = true;
@@ -134,7 +138,7 @@ final class RecordStream<T> {
       if (stale) {
         start();
       } else {
-        goOn();
+        paid.thenRun(this::goOn);
       }
     } catch (RuntimeException e) {
       fail(e);
@@ -158,14 +162,14 @@ final class RecordStream<T> {
           return;
         }
         T piece = walk.piece(scan.isEnd(), held.context(walk.namespaceId()));
-        sending.accept(piece);
+        paid = sending.apply(piece);
         caller.onNext(piece);
         if (scan.isEnd() || limitReached()) {
           ended = true;
           caller.onCompleted();
           return;
         }
-      } while (caller.isReady() && !timeIsUp.getAsBoolean());
+      } while (paid.isDone() && caller.isReady() && !timeIsUp.getAsBoolean());
       place = scan.place();
     }
   }

@@ -147,7 +147,8 @@ final class ServerAssembly implements NodeRuntime.Assembly {
             NodeRole.SERVER,
             waits.timer(),
             System::nanoTime,
-            () -> ThreadLocalRandom.current().nextLong());
+            () -> ThreadLocalRandom.current().nextLong(),
+            GetStreams.MOST_WAITING);
     quotas.requests().enable(config.process().countRequests());
     NamespaceGate namespaces = new NamespaceGate(map::current, quotas, waits);
     node.closeAtStop("namespaces", map.listen(image -> namespaces.mapChanged()));

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -76,7 +77,15 @@ class ExpiredStretchTest {
 
   private <T> FakeCaller<T> begin(RecordWalk<T> walk) {
     FakeCaller<T> caller = new FakeCaller<>();
-    new RecordStream<>(applied.replica, ANY, views, walk, caller, piece -> {}, bursts::add).start();
+    new RecordStream<>(
+            applied.replica,
+            ANY,
+            views,
+            walk,
+            caller,
+            piece -> CompletableFuture.completedFuture(null),
+            bursts::add)
+        .start();
     return caller;
   }
 

@@ -14,7 +14,7 @@ final class OpenGates {
     return new NamespaceGate(
         map,
         new QuotaGate(
-            map, NodeRole.SERVER, waits.timer(), System::nanoTime, new SplittableRandom(1)),
+            map, NodeRole.SERVER, waits.timer(), System::nanoTime, new SplittableRandom(1), 4_096),
         waits);
   }
 }

@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
@@ -61,7 +62,14 @@ class RecordStreamTest {
 
   private <T> FakeCaller<T> begin(ShardView view, RecordWalk<T> walk) {
     FakeCaller<T> caller = new FakeCaller<>();
-    new RecordStream<>(applied.replica, view, views, walk, caller, piece -> {}, bursts::add)
+    new RecordStream<>(
+            applied.replica,
+            view,
+            views,
+            walk,
+            caller,
+            piece -> CompletableFuture.completedFuture(null),
+            bursts::add)
         .start();
     return caller;
   }

@@ -24,10 +24,10 @@ public final class ClientSecurity implements AutoCloseable {
 
   private ClientSecurity(
       List<String> endpoints,
-      PeerCredentials transport,
+      PeerCredentials credentials,
       Optional<TlsFiles> files,
       Optional<BearerToken> token) {
-    this.credentials = token.map(transport::withToken).orElse(transport);
+    this.credentials = credentials;
     this.endpoints = List.copyOf(endpoints);
     this.files = files;
     this.token = token;
@@ -51,11 +51,11 @@ public final class ClientSecurity implements AutoCloseable {
       Optional<Supplier<String>> token,
       LongSupplier nanoTime) {
     Optional<TlsFiles> files = directory.map(ClientSecurity::open);
+    PeerCredentials transport =
+        files.map(TlsFiles::credentials).orElseGet(PeerCredentials::systemTls);
+    Optional<BearerToken> bearer = token.map(supplier -> new BearerToken(supplier, nanoTime));
     return new ClientSecurity(
-        endpoints,
-        files.map(TlsFiles::credentials).orElseGet(PeerCredentials::systemTls),
-        files,
-        token.map(supplier -> new BearerToken(supplier, nanoTime)));
+        endpoints, bearer.map(transport::withToken).orElse(transport), files, bearer);
   }
 
   private static TlsFiles open(Path directory) {
@@ -64,6 +64,11 @@ public final class ClientSecurity implements AutoCloseable {
     } catch (IOException e) {
       throw new IllegalArgumentException(e.getMessage(), e);
     }
+  }
+
+  /** Returns a replacement for this object that sends a caller name; empty for none. */
+  public ClientSecurity named(String callerName) {
+    return new ClientSecurity(endpoints, credentials.withCallerName(callerName), files, token);
   }
 
   public PeerCredentials credentials() {

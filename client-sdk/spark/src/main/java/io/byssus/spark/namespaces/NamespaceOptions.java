@@ -2,10 +2,12 @@ package io.byssus.spark.namespaces;
 
 import io.byssus.client.ByssusClient;
 import io.byssus.client.ByssusClientBuilder;
+import io.byssus.model.CallerNames;
 import java.io.Serializable;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 
 /**
@@ -15,17 +17,28 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
  * @param tls a certificate directory, or {@code system}; empty for plaintext
  * @param tokenFile empty for none. Each process reads its own copy of this file and of the
  *     directory, so no credential is sent to executors
+ * @param callerName the name for quotas; empty for none
  */
 public record NamespaceOptions(
-    List<String> endpoints, String namespace, String tls, String tokenFile)
+    List<String> endpoints, String namespace, String tls, String tokenFile, String callerName)
     implements Serializable {
-  /** Refuses a token without TLS. */
+  /** Refuses a token without TLS, and an invalid caller name. */
   public NamespaceOptions {
     if (tls.isEmpty() && !tokenFile.isEmpty()) {
       throw new IllegalArgumentException(
           "a token is never sent without TLS: with the option tokenFile, set tls to a directory"
               + " with the cluster's ca.crt, or to 'system'");
     }
+    Optional<String> problem = CallerNames.problem(callerName);
+    if (!callerName.isEmpty() && problem.isPresent()) {
+      throw new IllegalArgumentException(
+          "option callerName " + problem.get() + "; got '" + callerName + "'");
+    }
+  }
+
+  /** Options without a caller name. */
+  public NamespaceOptions(List<String> endpoints, String namespace, String tls, String tokenFile) {
+    this(endpoints, namespace, tls, tokenFile, "");
   }
 
   static NamespaceOptions of(CaseInsensitiveStringMap options) {
@@ -38,7 +51,8 @@ public record NamespaceOptions(
                 .split(",")),
         required(options, "namespace", "set it to the name of the Byssus namespace"),
         options.getOrDefault("tls", "").strip(),
-        options.getOrDefault("tokenFile", "").strip());
+        options.getOrDefault("tokenFile", "").strip(),
+        options.getOrDefault("callerName", "").strip());
   }
 
   private static String required(CaseInsensitiveStringMap options, String name, String what) {
@@ -62,6 +76,9 @@ public record NamespaceOptions(
         ByssusClient.builder()
             .endpoints(endpoints.stream().map(String::strip).toList())
             .userAgent("spark");
+    if (!callerName.isEmpty()) {
+      builder.callerName(callerName);
+    }
     if (tls.equals("system")) {
       builder.tls();
     } else if (!tls.isEmpty()) {

@@ -23,7 +23,7 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 /**
  * {@code byssus}: a namespace as a DataFrame, read by a task for each shard, and the bulk load into
  * one. Options: {@code endpoints}, {@code namespace}, and optionally {@code tls} and {@code
- * tokenFile}.
+ * tokenFile}; {@code callerName} is the name for quotas.
  */
 public final class NamespaceSource implements TableProvider, DataSourceRegister {
   static final String PARTITION_KEY = "partition_key";

@@ -1,96 +1,83 @@
 package io.byssus.controlplane.namespaces;
 
 import io.byssus.clustermap.ClusterImage;
-import io.byssus.proto.admin.v1.Quota;
-import io.byssus.proto.internal.v1.NamespaceEntry;
 import io.byssus.proto.internal.v1.QuotaDemand;
 import io.byssus.proto.internal.v1.QuotaShare;
+import io.byssus.runtime.quotas.QuotaGate;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 /**
- * The leader's memory of what processes were asked for of namespaces with a quota, and how the
- * limits are shared by it. Another leader listens for a heartbeat's time before it gives anybody a
- * share: it would give the whole limit to the first who asks. Thread-safe.
+ * The leader's record of the demand that processes report for quotas and callers' limits. A new
+ * leader collects reports for one heartbeat interval before it gives out shares; otherwise the
+ * first process would get the whole limit. Thread-safe.
  */
 final class QuotaLedger {
-  /** So much more than its last demand a process is given: it may grow until the next heartbeat. */
-  private static final double ROOM_TO_GROW = 1.1;
-
   private final long heartbeatNanos;
-  private final Map<Integer, Map<String, Demand>> demands = new HashMap<>();
+  private final Map<Limit, Map<String, Report>> reports = new HashMap<>();
   private final long tellsFromNanos;
+  private long sweptNanos;
 
-  private record Demand(double asked, double taken, long atNanos) {}
+  /** A caller's limit, or the namespace's quota if {@code caller} is empty. */
+  private record Limit(int namespaceId, String caller) {}
 
-  /** What was asked for and taken of a namespace, by all processes, a second. */
+  private record Report(QuotaDemand demand, long atNanos) {}
+
+  /** The units per second that all processes together were asked for, and admitted. */
   record Usage(long asked, long taken) {}
 
   QuotaLedger(Duration lease, long nowNanos) {
     this.heartbeatNanos = lease.dividedBy(3).toNanos();
-
-    tellsFromNanos = nowNanos + heartbeatNanos;
+    this.tellsFromNanos = nowNanos + heartbeatNanos;
+    this.sweptNanos = nowNanos;
   }
 
-  /** Takes a process' demands, and answers its shares. */
+  /** Records a process's demands, and returns its shares. */
   synchronized List<QuotaShare> exchange(
       ClusterImage image, String node, List<QuotaDemand> reported, long nowNanos) {
+    if (nowNanos - sweptNanos > heartbeatNanos) {
+      sweptNanos = nowNanos;
+      reports.values().forEach(all -> all.values().removeIf(each -> isStale(each, nowNanos)));
+      reports.values().removeIf(Map::isEmpty);
+    }
     List<QuotaShare> shares = new ArrayList<>();
     for (QuotaDemand demand : reported) {
-      int id = demand.getNamespaceId();
-      Quota quota =
-          image.namespace(id).map(NamespaceEntry::getQuota).orElse(Quota.getDefaultInstance());
-      Map<String, Demand> ofAll = demands.computeIfAbsent(id, any -> new HashMap<>());
-      ofAll.put(node, new Demand(demand.getAskedPerSecond(), demand.getTakenPerSecond(), nowNanos));
-      ofAll.values().removeIf(other -> nowNanos - other.atNanos > 2 * heartbeatNanos);
-      if (quota.getUnitsPerSecond() != 0 && nowNanos - tellsFromNanos >= 0) {
-        shares.add(
-            QuotaShare.newBuilder()
-                .setNamespaceId(id)
-                .setUnitsPerSecond(shareOf(quota.getUnitsPerSecond(), ofAll, node))
-                .build());
+      var limit = new Limit(demand.getNamespaceId(), demand.getLimitedCaller());
+      reports
+          .computeIfAbsent(limit, any -> new HashMap<>())
+          .put(node, new Report(demand, nowNanos));
+      long units =
+          image
+              .namespace(limit.namespaceId)
+              .map(entry -> QuotaGate.limit(entry, limit.caller))
+              .orElse(0L);
+      if (units != 0 && nowNanos - tellsFromNanos >= 0) {
+        var planner = new SharePlanner(units, current(limit, nowNanos), heartbeatNanos / 1e9);
+        shares.add(planner.shareOf(demand));
       }
     }
     return shares;
   }
 
-  /**
-   * Max-min fair: nobody gets more than it asks for while another lacks something. What nobody asks
-   * for is spread evenly, so that whoever needs more before the next heartbeat has it.
-   */
-  static double share(double limit, Map<String, Double> asked, String node) {
-    List<Map.Entry<String, Double>> least = new ArrayList<>(asked.entrySet());
-    least.sort(
-        Map.Entry.<String, Double>comparingByValue().thenComparing(Map.Entry.comparingByKey()));
-    double left = limit;
-    double own = 0;
-    for (int i = 0; i < least.size(); i++) {
-      double share = Math.min(least.get(i).getValue(), left / (least.size() - i));
-      left -= share;
-      own = least.get(i).getKey().equals(node) ? share : own;
-    }
-    return own + left / least.size();
-  }
-
-  private static double shareOf(double limit, Map<String, Demand> demands, String node) {
-    Map<String, Double> asked = new HashMap<>();
-    demands.forEach((id, demand) -> asked.put(id, ROOM_TO_GROW * demand.asked));
-    return share(limit, asked, node);
-  }
-
-  /** What a namespace is used for now. */
-  synchronized Usage usage(int namespaceId, long nowNanos) {
-    List<Demand> now =
-        demands.getOrDefault(namespaceId, Map.of()).values().stream()
-            .filter(demand -> nowNanos - demand.atNanos <= 2 * heartbeatNanos)
-            .sorted(Comparator.comparingDouble(Demand::asked))
-            .toList();
+  /** The current use of a caller's limit, or of the namespace's quota if the caller is empty. */
+  synchronized Usage usage(int namespaceId, String caller, long nowNanos) {
+    List<QuotaDemand> all = current(new Limit(namespaceId, caller), nowNanos);
     return new Usage(
-        (long) now.stream().mapToDouble(Demand::asked).sum(),
-        (long) now.stream().mapToDouble(Demand::taken).sum());
+        all.stream().mapToLong(QuotaDemand::getAskedPerSecond).sum(),
+        all.stream().mapToLong(QuotaDemand::getTakenPerSecond).sum());
+  }
+
+  private List<QuotaDemand> current(Limit limit, long nowNanos) {
+    return reports.getOrDefault(limit, Map.of()).values().stream()
+        .filter(report -> !isStale(report, nowNanos))
+        .map(Report::demand)
+        .toList();
+  }
+
+  private boolean isStale(Report report, long nowNanos) {
+    return nowNanos - report.atNanos > 2 * heartbeatNanos;
   }
 }

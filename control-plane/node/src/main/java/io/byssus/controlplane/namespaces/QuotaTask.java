@@ -3,12 +3,17 @@ package io.byssus.controlplane.namespaces;
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.controlplane.leader.LeaderTask;
 import io.byssus.controlplane.leader.LeaderTerm;
+import io.byssus.proto.admin.v1.CallerLimit;
+import io.byssus.proto.admin.v1.CallerLimitUsage;
 import io.byssus.proto.admin.v1.GetQuotaUsageRequest;
 import io.byssus.proto.admin.v1.GetQuotaUsageResponse;
+import io.byssus.proto.admin.v1.SetCallerLimitRequest;
+import io.byssus.proto.admin.v1.SetCallerLimitResponse;
 import io.byssus.proto.admin.v1.SetQuotaRequest;
 import io.byssus.proto.admin.v1.SetQuotaResponse;
 import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.proto.internal.v1.NamespaceEntry;
+import io.byssus.proto.internal.v1.SetCallerLimitCommand;
 import io.byssus.proto.internal.v1.SetQuotaCommand;
 import java.time.Duration;
 
@@ -44,9 +49,20 @@ public final class QuotaTask implements LeaderTask {
         .build();
   }
 
+  public SetCallerLimitResponse set(SetCallerLimitRequest request) {
+    term.submit(
+        ControlCommand.newBuilder()
+            .setSetCallerLimit(
+                SetCallerLimitCommand.newBuilder()
+                    .setNamespace(request.getNamespace())
+                    .setLimit(request.getLimit())));
+    return SetCallerLimitResponse.getDefaultInstance();
+  }
+
   public GetQuotaUsageResponse usage(GetQuotaUsageRequest request) {
     NamespaceEntry entry = entry(term.state().image(), request.getNamespace());
-    QuotaLedger.Usage usage = ledger.usage(entry.getRules().getNamespaceId(), term.nanos());
+    int id = entry.getRules().getNamespaceId();
+    QuotaLedger.Usage usage = ledger.usage(id, "", term.nanos());
     GetQuotaUsageResponse.Builder answer =
         GetQuotaUsageResponse.newBuilder()
             .setAskedPerSecond(usage.asked())
@@ -54,12 +70,20 @@ public final class QuotaTask implements LeaderTask {
     if (entry.hasQuota()) {
       answer.setQuota(entry.getQuota());
     }
+    for (CallerLimit limit : entry.getCallerLimitsList()) {
+      QuotaLedger.Usage own = ledger.usage(id, limit.getCaller(), term.nanos());
+      answer.addCallerLimits(
+          CallerLimitUsage.newBuilder()
+              .setLimit(limit)
+              .setAskedPerSecond(own.asked())
+              .setTakenPerSecond(own.taken()));
+    }
     return answer.build();
   }
 
   /** The units per second that a namespace's quota admits in the whole cluster. */
   public long admitted(int namespaceId) {
-    return ledger.usage(namespaceId, term.nanos()).taken();
+    return ledger.usage(namespaceId, "", term.nanos()).taken();
   }
 
   private static NamespaceEntry entry(ClusterImage image, String name) {

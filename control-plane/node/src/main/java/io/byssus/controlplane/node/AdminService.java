@@ -92,6 +92,9 @@ final class AdminService implements BindableService {
         .unary(AdminServiceGrpc.getSetReplicasMethod(), placement::setReplicas)
         .unary(AdminServiceGrpc.getSetQuotaMethod(), request -> task(QuotaTask.class).set(request))
         .unary(
+            AdminServiceGrpc.getSetCallerLimitMethod(),
+            request -> task(QuotaTask.class).set(request))
+        .unary(
             AdminServiceGrpc.getGetQuotaUsageMethod(),
             request -> task(QuotaTask.class).usage(request))
         .unary(

@@ -53,6 +53,7 @@ public final class NamespaceTrafficTask implements LeaderTask {
   private final Map<String, TrackedNamespace> sums = new TreeMap<>();
   private final Map<String, Double> scores = new HashMap<>();
   private final Map<String, Report> lastReports = new HashMap<>();
+  private final CallerGauges callers;
   private boolean closed;
 
   private record Report(long ms, long id) {}
@@ -71,6 +72,7 @@ public final class NamespaceTrafficTask implements LeaderTask {
     this.cluster = cluster;
     this.admittedUnits = admittedUnits;
     this.registry = registry;
+    this.callers = new CallerGauges(registry);
   }
 
   @Override
@@ -160,7 +162,9 @@ public final class NamespaceTrafficTask implements LeaderTask {
     scores.replaceAll((name, score) -> score * DECAY);
     scores.values().removeIf(score -> score < 0.01);
     select(image, now);
-    averages();
+    if (!closed) {
+      callers.update(averages());
+    }
   }
 
   private void select(ClusterImage image, long now) {
@@ -249,6 +253,7 @@ public final class NamespaceTrafficTask implements LeaderTask {
   @Override
   public synchronized void close() {
     closed = true;
+    callers.close();
     tracked.values().forEach(TrackedNamespace::close);
     sums.values().forEach(TrackedNamespace::close);
   }

@@ -22,6 +22,7 @@ final class TrackedNamespace implements AutoCloseable {
   volatile double sizeBytes = Double.NaN;
 
   private final String name;
+  private final CallerSeries callers = new CallerSeries();
   private long sinceMs;
   private final List<Meters> meters = new ArrayList<>();
   private final TrafficSeries.Interval total = new TrafficSeries.Interval();
@@ -98,6 +99,7 @@ final class TrackedNamespace implements AutoCloseable {
     sinceMs = Math.min(sinceMs, fromMs);
     series.add(counts, fromMs, untilMs);
     keys.add(counts, untilMs);
+    callers.add(counts.getCallersList(), fromMs, untilMs);
     synchronized (total) {
       total.add(counts, 1);
     }
@@ -120,6 +122,7 @@ final class TrackedNamespace implements AutoCloseable {
             .setReads(sum.reads.per(millis))
             .setWrites(sum.writes.per(millis))
             .setThrottledPerSecond(sum.throttled * 1_000 / millis)
+            .addAllCallers(callers.busiest(minute))
             .build();
     return lastMinute;
   }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.ObjDoubleConsumer;
 
 /** Traffic in intervals of 5 seconds, for the last 15 minutes. Not thread-safe. */
 final class TrafficSeries {
@@ -32,11 +33,18 @@ final class TrafficSeries {
   /** Spreads counts evenly over their period, so rates do not depend on when heartbeats arrive. */
   void add(NamespaceCounts counts, long fromMs, long untilMs) {
     intervals.headMap(untilMs - HISTORY_MS).clear();
+    spread(
+        fromMs,
+        untilMs,
+        (start, share) ->
+            intervals.computeIfAbsent(start, key -> new Interval()).add(counts, share));
+  }
+
+  /** Passes on the start of each interval that a period overlaps, and its share of the period. */
+  static void spread(long fromMs, long untilMs, ObjDoubleConsumer<Long> each) {
     for (long start = fromMs - fromMs % INTERVAL_MS; start < untilMs; start += INTERVAL_MS) {
       double overlap = (double) (Math.min(untilMs, start + INTERVAL_MS) - Math.max(fromMs, start));
-      intervals
-          .computeIfAbsent(start, key -> new Interval())
-          .add(counts, overlap / (untilMs - fromMs));
+      each.accept(start, overlap / (untilMs - fromMs));
     }
   }
 

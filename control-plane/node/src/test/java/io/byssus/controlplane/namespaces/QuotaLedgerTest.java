@@ -11,7 +11,6 @@ import io.byssus.proto.internal.v1.QuotaShare;
 import io.byssus.proto.log.v1.NamespaceRules;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -46,7 +45,7 @@ class QuotaLedgerTest {
     asks("b", 100);
     assertEquals(List.of(890L), asks("a", 9_000));
     assertEquals(List.of(110L), asks("b", 100));
-    assertEquals(9_100, ledger.usage(7, nanos).asked());
+    assertEquals(9_100, ledger.usage(7, "", nanos).asked());
   }
 
   @Test
@@ -61,8 +60,10 @@ class QuotaLedgerTest {
 
   @Test
   void whatNobodyAsksForIsSpreadEvenly() {
-    assertEquals(300.0, QuotaLedger.share(1_000, Map.of("a", 100.0, "b", 100.0, "c", 200.0), "a"));
-    assertEquals(400.0, QuotaLedger.share(1_000, Map.of("a", 100.0, "b", 100.0, "c", 200.0), "c"));
+    asks("b", 100);
+    asks("c", 300);
+    assertEquals(List.of(260L), asks("a", 100));
+    assertEquals(List.of(480L), asks("c", 300));
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.proto.admin.v1.CallerTraffic;
 import io.byssus.proto.admin.v1.HotKey;
 import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.proto.internal.v1.ClusterMap;
@@ -33,7 +34,7 @@ final class NamespaceTrafficTaskTest {
   private final NamespaceTrafficTask task =
       new NamespaceTrafficTask(clock, () -> cluster, id -> 0, registry);
   private final QuotaGate gate =
-      new QuotaGate(() -> image, NodeRole.SERVER, null, () -> nowMs, new SplittableRandom(1));
+      new QuotaGate(() -> image, NodeRole.SERVER, null, () -> nowMs, new SplittableRandom(1), 100);
 
   private static NamespaceEntry.Builder namespace(int id, String name) {
     return NamespaceEntry.newBuilder()
@@ -51,7 +52,41 @@ final class NamespaceTrafficTaskTest {
   private void read(int id, String key, int times) {
     IntStream.range(0, times)
         .parallel()
-        .forEach(i -> gate.requests().read(id, ByteString.copyFromUtf8(key), 10, 3_000_000, false));
+        .forEach(
+            i ->
+                gate.requests()
+                    .read(id, "app", ByteString.copyFromUtf8(key), 10, 3_000_000, false));
+  }
+
+  @Test
+  void theBusiestCallersStandOutAmongNewNamesAndTheirSeriesAreBounded() {
+    create(IntStream.rangeClosed(1, 50).mapToObj(id -> namespace(id, "n" + id)));
+    for (int beat = 0; beat < 4; beat++) {
+      for (int i = 0; i < 5_000; i++) {
+        gate.requests().read(1, "once-" + beat + "-" + i, ByteString.EMPTY, 10, 1, false);
+        if (i % 10 == 0) {
+          gate.requests().write(1, "loader", ByteString.EMPTY, 2_048);
+          read(2 + i / 10 % 49, "k", 1);
+        }
+      }
+      heartbeat();
+      task.refresh(image);
+    }
+
+    List<CallerTraffic> callers = task.list(image).getNamespaces(0).getCallersList();
+    assertEquals(11, callers.size());
+    assertEquals(
+        CallerTraffic.newBuilder()
+            .setCaller("loader")
+            .setWritesPerSecond(100)
+            .setUnitsPerSecond(200)
+            .build(),
+        callers.get(0));
+    assertEquals("(other)", callers.get(10).getCaller());
+    assertEquals(1_000, callers.stream().mapToDouble(CallerTraffic::getReadsPerSecond).sum(), 0.01);
+    var rates = registry.find("byssus.caller.units.rate");
+    assertEquals(CallerGauges.MAX_CALLERS, rates.gauges().size());
+    assertEquals(200, rates.tags("name", "n1", "caller", "loader").gauge().value());
   }
 
   /** Delivers it twice, as a retry does. */
@@ -84,7 +119,11 @@ final class NamespaceTrafficTaskTest {
       task.refresh(image);
     }
     assertEquals(1_500, requests("name", "n9999"));
-    assertEquals((NamespaceTrafficTask.MAX_TRACKED + 1) * 14, registry.getMeters().size());
+    assertEquals(
+        (NamespaceTrafficTask.MAX_TRACKED + 1) * 14,
+        registry.getMeters().stream()
+            .filter(each -> each.getId().getTag("caller") == null)
+            .count());
     var busiest = task.list(image).getNamespaces(0);
     assertEquals("n9999", busiest.getNamespace());
     assertEquals(1_000, busiest.getReads().getBytesPerSecond(), 0.01);

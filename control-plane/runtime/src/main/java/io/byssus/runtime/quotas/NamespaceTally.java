@@ -1,6 +1,7 @@
 package io.byssus.runtime.quotas;
 
 import com.google.protobuf.ByteString;
+import io.byssus.proto.internal.v1.CallerCounts;
 import io.byssus.proto.internal.v1.NamespaceCounts;
 import io.byssus.proto.internal.v1.TrafficCounts;
 import io.byssus.runtime.LatencyBuckets;
@@ -17,6 +18,7 @@ final class NamespaceTally {
 
   final Counts reads = new Counts();
   final Counts writes = new Counts();
+  final CallerTally callers = new CallerTally();
   long throttled;
 
   /**
@@ -78,6 +80,7 @@ final class NamespaceTally {
     reads.add(other.reads);
     writes.add(other.writes);
     throttled += other.throttled;
+    callers.add(other.callers);
     other.sample.forEach(this::sample);
     return this;
   }
@@ -89,6 +92,18 @@ final class NamespaceTally {
         .setWrites(writes.toProto())
         .setThrottled(throttled)
         .addAllSampledKeys(sample.values())
+        .addAllCallers(
+            callers.busiest(CallerTally.MAX_CALLERS).stream().map(NamespaceTally::toProto).toList())
+        .build();
+  }
+
+  private static CallerCounts toProto(CallerTally.Counts counts) {
+    return CallerCounts.newBuilder()
+        .setCaller(counts.caller)
+        .setReads((long) counts.reads)
+        .setWrites((long) counts.writes)
+        .setUnits((long) counts.units)
+        .setThrottled((long) counts.throttled)
         .build();
   }
 }

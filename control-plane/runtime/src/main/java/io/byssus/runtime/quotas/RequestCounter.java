@@ -17,8 +17,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Counts the requests of clients by namespace, for the next heartbeat. Like a quota, it applies in
- * the process that the client calls. Thread-safe.
+ * Counts the requests of clients by namespace and caller, for the next heartbeat. Like a quota, it
+ * applies in the process that the client calls. Thread-safe.
  */
 public final class RequestCounter {
   /** Bounds a heartbeat. The counts of the other namespaces accumulate for a later one. */
@@ -62,7 +62,10 @@ public final class RequestCounter {
 
   /** Makes a read, and counts it when it ends. The partition key is empty if the read has none. */
   public <T extends MessageLite> CompletableFuture<T> read(
-      int namespaceId, ByteString partitionKey, Supplier<CompletableFuture<T>> read) {
+      int namespaceId,
+      String caller,
+      ByteString partitionKey,
+      Supplier<CompletableFuture<T>> read) {
     if (!enabled) {
       return read.get();
     }
@@ -73,48 +76,59 @@ public final class RequestCounter {
               (response, failure) ->
                   read(
                       namespaceId,
+                      caller,
                       partitionKey,
                       response == null ? 0 : response.getSerializedSize(),
                       nanoTime.getAsLong() - start,
                       failure != null));
     } catch (RuntimeException e) {
-      read(namespaceId, partitionKey, 0, 0, true);
+      read(namespaceId, caller, partitionKey, 0, 0, true);
       throw e;
     }
   }
 
   /** Counts a read that has ended. */
   public void read(
-      int namespaceId, ByteString partitionKey, int bytes, long nanos, boolean failed) {
+      int namespaceId,
+      String caller,
+      ByteString partitionKey,
+      int bytes,
+      long nanos,
+      boolean failed) {
     if (!enabled) {
       return;
     }
     Stripe stripe = stripe();
     synchronized (stripe) {
       NamespaceTally tally = stripe.of(namespaceId);
-      count(tally, tally.reads, partitionKey, bytes);
+      countRead(tally, caller, partitionKey, bytes);
       tally.reads.time(nanos);
       tally.reads.failed += failed ? 1 : 0;
     }
   }
 
   /** Counts the start of a streamed scan. It is not timed, because the client sets its pace. */
-  public void scan(int namespaceId, ByteString partitionKey, boolean refused) {
+  public void scan(int namespaceId, String caller, ByteString partitionKey, boolean refused) {
     update(
         namespaceId,
         tally -> {
-          count(tally, tally.reads, partitionKey, 0);
+          countRead(tally, caller, partitionKey, 0);
           tally.reads.failed += refused ? 1 : 0;
         });
   }
 
   /** Counts a chunk of a streamed scan. */
-  public void scanned(int namespaceId, int bytes) {
-    update(namespaceId, tally -> tally.reads.bytes += bytes);
+  public void scanned(int namespaceId, String caller, int bytes) {
+    update(
+        namespaceId,
+        tally -> {
+          tally.reads.bytes += bytes;
+          tally.callers.of(caller).units += QuotaGate.readUnits(bytes) - 1;
+        });
   }
 
   /** Counts a write that has arrived. */
-  public void write(int namespaceId, ByteString partitionKey, int bytes) {
+  public void write(int namespaceId, String caller, ByteString partitionKey, int bytes) {
     if (!enabled) {
       return;
     }
@@ -122,6 +136,9 @@ public final class RequestCounter {
     synchronized (stripe) {
       NamespaceTally tally = stripe.of(namespaceId);
       count(tally, tally.writes, partitionKey, bytes);
+      CallerTally.Counts own = tally.callers.of(caller);
+      own.writes++;
+      own.units += QuotaGate.writeUnits(bytes);
     }
   }
 
@@ -135,8 +152,13 @@ public final class RequestCounter {
     update(namespaceId, tally -> tally.writes.time(nanos));
   }
 
-  void throttled(int namespaceId) {
-    update(namespaceId, tally -> tally.throttled++);
+  void throttled(int namespaceId, String caller) {
+    update(
+        namespaceId,
+        tally -> {
+          tally.throttled++;
+          tally.callers.of(caller).throttled++;
+        });
   }
 
   /** The partition key that represents a read of several keys. */
@@ -144,6 +166,13 @@ public final class RequestCounter {
     return items.isEmpty()
         ? ByteString.EMPTY
         : partitionKey.apply(items.get(ThreadLocalRandom.current().nextInt(items.size())));
+  }
+
+  private static void countRead(NamespaceTally tally, String caller, ByteString key, int bytes) {
+    count(tally, tally.reads, key, bytes);
+    CallerTally.Counts own = tally.callers.of(caller);
+    own.reads++;
+    own.units += QuotaGate.readUnits(bytes);
   }
 
   private static void count(

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import com.sun.management.ThreadMXBean;
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
@@ -20,6 +21,7 @@ import io.byssus.proto.internal.v1.NamespaceEntry;
 import io.byssus.proto.internal.v1.Node;
 import io.byssus.proto.internal.v1.QuotaShare;
 import io.byssus.proto.log.v1.NamespaceRules;
+import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -33,13 +35,15 @@ import org.junit.jupiter.api.Test;
 
 class QuotaGateTest {
   private static final int ID = 7;
+  private static final String APP = "app";
   private static final long LISTENS = TimeUnit.SECONDS.toNanos(5);
 
   private final AtomicLong nanos = new AtomicLong();
   private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1);
   private Quota quota = Quota.newBuilder().setUnitsPerSecond(200).build();
   private final QuotaGate gate =
-      new QuotaGate(this::map, NodeRole.DISPATCHER, timer, nanos::get, new SplittableRandom(1));
+      new QuotaGate(
+          this::map, NodeRole.DISPATCHER, timer, nanos::get, new SplittableRandom(1), 100);
 
   @AfterEach
   void stop() {
@@ -68,14 +72,14 @@ class QuotaGateTest {
   }
 
   private boolean enters(long units) {
-    return gate.enter(entry(), units, LISTENS).isDone();
+    return gate.enter(entry(), APP, units, LISTENS).isDone();
   }
 
   @Test
   void whatIsSavedGoesAtOnceAndTheRestWaitsInLine() throws Exception {
     assertTrue(enters(200), "two seconds of the share are saved");
-    CompletableFuture<Void> first = gate.enter(entry(), 50, LISTENS);
-    CompletableFuture<Void> second = gate.enter(entry(), 1, LISTENS);
+    CompletableFuture<Void> first = gate.enter(entry(), APP, 50, LISTENS);
+    CompletableFuture<Void> second = gate.enter(entry(), APP, 1, LISTENS);
     assertFalse(first.isDone() || second.isDone());
     nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(20));
     first.get(5, TimeUnit.SECONDS);
@@ -90,12 +94,13 @@ class QuotaGateTest {
     enters(500);
     ByssusException refusal =
         (ByssusException)
-            assertThrows(CompletionException.class, () -> gate.enter(entry(), 1, LISTENS).join())
+            assertThrows(
+                    CompletionException.class, () -> gate.enter(entry(), APP, 1, LISTENS).join())
                 .getCause();
     assertEquals(ErrorCode.OVERLOADED, refusal.code());
     long after = Long.parseLong(refusal.metadata().get(GrpcErrors.RETRY_AFTER_MS));
     assertTrue(after >= 2_500 && after <= 7_500, "about five seconds: " + after);
-    assertFalse(gate.goOn(entry(), 1).isDone(), "what has begun waits, and is not refused");
+    assertFalse(gate.goOn(entry(), APP, 1).isDone(), "what has begun waits, and is not refused");
   }
 
   @Test
@@ -121,7 +126,7 @@ class QuotaGateTest {
   /** That so many units go at once, and the next one waits until a moment later. */
   private void assertSaved(long units) throws Exception {
     assertTrue(enters(units));
-    CompletableFuture<Void> next = gate.enter(entry(), 1, LISTENS);
+    CompletableFuture<Void> next = gate.enter(entry(), APP, 1, LISTENS);
     assertFalse(next.isDone());
     nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(20));
     next.get(5, TimeUnit.SECONDS);
@@ -141,26 +146,27 @@ class QuotaGateTest {
   void whatWasOnlyCountedIsNotOwedOnceTheQuotaHolds() {
     quota = quota.toBuilder().setCountOnly(true).build();
     assertTrue(enters(1_000_000));
-    gate.payMore(entry(), 1_000_000);
+    gate.payMore(entry(), APP, 1_000_000);
     quota = quota.toBuilder().setCountOnly(false).build();
-    assertTrue(gate.enter(entry(), 1, LISTENS).isDone());
-    gate.enter(entry(), 1, LISTENS).join();
+    assertTrue(gate.enter(entry(), APP, 1, LISTENS).isDone());
+    gate.enter(entry(), APP, 1, LISTENS).join();
   }
 
   @Test
   void whoListensForAShortTimeDoesNotWaitInVain() {
     enters(200);
-    gate.goOn(entry(), 50);
-    assertTrue(gate.enter(entry(), 1, LISTENS / 10).isCompletedExceptionally(), "0.5 of 0.5 s");
-    assertFalse(gate.enter(entry(), 1, LISTENS).isDone());
+    gate.goOn(entry(), APP, 50);
+    assertTrue(
+        gate.enter(entry(), APP, 1, LISTENS / 10).isCompletedExceptionally(), "0.5 of 0.5 s");
+    assertFalse(gate.enter(entry(), APP, 1, LISTENS).isDone());
   }
 
   @Test
   void whoseCallerHasGoneIsNotLetIn() throws Exception {
     enters(200);
-    CompletableFuture<Void> call = gate.enter(entry(), 1, LISTENS);
+    CompletableFuture<Void> call = gate.enter(entry(), APP, 1, LISTENS);
     assertFalse(call.isDone());
-    gate.payMore(entry(), 1_000);
+    gate.payMore(entry(), APP, 1_000);
     nanos.addAndGet(TimeUnit.SECONDS.toNanos(3));
     assertEquals(
         ErrorCode.OVERLOADED,
@@ -173,8 +179,8 @@ class QuotaGateTest {
   @Test
   void whoWaitsByAnOldLimitGoesOnByTheNewOne() throws Exception {
     enters(200);
-    gate.payMore(entry(), 100_000);
-    CompletableFuture<Void> waits = gate.goOn(entry(), 1);
+    gate.payMore(entry(), APP, 100_000);
+    CompletableFuture<Void> waits = gate.goOn(entry(), APP, 1);
     gate.answered(
         HeartbeatResponse.newBuilder()
             .setLeaseMs(6_000)
@@ -187,8 +193,8 @@ class QuotaGateTest {
   @Test
   void nobodyWaitsForAQuotaThatWasLifted() throws Exception {
     enters(200);
-    gate.payMore(entry(), 100_000);
-    CompletableFuture<Void> waits = gate.goOn(entry(), 1);
+    gate.payMore(entry(), APP, 100_000);
+    CompletableFuture<Void> waits = gate.goOn(entry(), APP, 1);
     quota = Quota.getDefaultInstance();
     gate.report(HeartbeatRequest.newBuilder());
     waits.get(5, TimeUnit.SECONDS);
@@ -197,20 +203,58 @@ class QuotaGateTest {
   @Test
   void whoIsSilentForAMomentStillOwesWhatItTook() {
     enters(200);
-    gate.payMore(entry(), 1_000);
+    gate.payMore(entry(), APP, 1_000);
     gate.report(HeartbeatRequest.newBuilder());
     nanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
     gate.report(HeartbeatRequest.newBuilder());
-    assertTrue(gate.enter(entry(), 1, LISTENS).isCompletedExceptionally());
+    assertTrue(gate.enter(entry(), APP, 1, LISTENS).isCompletedExceptionally());
   }
 
   @Test
   void withoutAQuotaNothingIsCounted() {
     quota = Quota.getDefaultInstance();
-    assertSame(QuotaGate.OPEN, gate.enter(entry(), 1_000_000, LISTENS));
+    assertSame(QuotaGate.OPEN, gate.enter(entry(), APP, 1_000_000, LISTENS));
     HeartbeatRequest.Builder heartbeat = HeartbeatRequest.newBuilder();
     gate.report(heartbeat);
     assertEquals(0, heartbeat.getQuotaDemandsCount());
+  }
+
+  @Test
+  void aLargeRequestDelaysOnlyItsOwnCaller() {
+    assertTrue(enters(100_000));
+    assertTrue(gate.enter(entry(), APP, 1, LISTENS).isCompletedExceptionally());
+    assertSame(QuotaGate.OPEN, gate.enter(entry(), "other", 1, LISTENS));
+  }
+
+  @Test
+  void newNamesShareOneAccountWhenTheTableIsFull() {
+    for (int i = 0; i < 20_000; i++) {
+      nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(10));
+      gate.payMore(entry(), "name-" + i, 1);
+    }
+    var heartbeat = HeartbeatRequest.newBuilder();
+    gate.report(heartbeat);
+
+    assertEquals(CallerAccounts.MAX_ACCOUNTS, heartbeat.getQuotaDemands(0).getCallersCount(), 1);
+    assertEquals(100, heartbeat.getQuotaDemands(0).getAskedPerSecond());
+  }
+
+  @Test
+  void aRequestWithoutAQuotaAllocatesNothing() {
+    quota = Quota.getDefaultInstance();
+    NamespaceEntry free = entry();
+    var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long allocated = 0;
+    for (int round = 0; round < 2; round++) {
+      long before = threads.getCurrentThreadAllocatedBytes();
+      for (int i = 0; i < 100_000; i++) {
+        String caller = CallerName.current();
+        gate.requests().write(ID, caller, ByteString.EMPTY, 100);
+        assertSame(QuotaGate.OPEN, gate.enter(free, caller, 1, LISTENS));
+      }
+      allocated = threads.getCurrentThreadAllocatedBytes() - before;
+    }
+    assertTrue(allocated < 100_000, allocated + " bytes for 100,000 requests");
   }
 
   @Test
@@ -225,11 +269,12 @@ class QuotaGateTest {
   void failuresAndThrottledRequestsAreCountedUnlessCountingIsOff() {
     enters(200);
     enters(500);
-    gate.requests().read(ID, ByteString.EMPTY, 10, 1, false);
+    gate.requests().read(ID, APP, ByteString.EMPTY, 10, 1, false);
     var unused =
         gate.requests()
             .read(
                 ID,
+                APP,
                 ByteString.EMPTY,
                 () -> CompletableFuture.<Quota>failedFuture(new IllegalStateException()));
     gate.requests().writeFailed(ID);

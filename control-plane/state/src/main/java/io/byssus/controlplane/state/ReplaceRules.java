@@ -93,6 +93,7 @@ public final class ReplaceRules {
     if (current.hasQuota()) {
       staging.setQuota(current.getQuota());
     }
+    staging.addAllCallerLimits(current.getCallerLimitsList());
     List<NamespaceEntry> changed = new ArrayList<>();
     keptBeside(image, current).stream()
         .filter(Replacements::isStaging)

@@ -147,10 +147,10 @@ final class BenchCommand extends Subcommand {
       names = "--inner",
       description =
           "Run JMH microbenchmarks instead of the cases (a few minutes). They measure shard"
-              + " hashing, the encoding of log records and stored keys, applying log records, and"
-              + " point reads. With --inner, --case is a regular expression that selects"
-              + " microbenchmarks, --seconds is the length of an iteration, and --json prints JMH's"
-              + " JSON output.")
+              + " hashing, the encoding of log records and stored keys, applying log records,"
+              + " quotas, and point reads. With --inner, --case is a regular expression that"
+              + " selects microbenchmarks, --seconds is the length of an iteration, and --json"
+              + " prints JMH's JSON output.")
   private boolean inner;
 
   @Option(

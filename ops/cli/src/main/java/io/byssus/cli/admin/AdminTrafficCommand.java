@@ -10,6 +10,7 @@ import io.byssus.cli.text.BytesJson;
 import io.byssus.cli.text.Table;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.HotPartition;
+import io.byssus.client.status.CallerRates;
 import io.byssus.client.status.NamespaceRates;
 import io.byssus.client.status.TrafficSample;
 import io.byssus.client.status.TrafficSample.Traffic;
@@ -35,6 +36,7 @@ import picocli.CommandLine.Option;
       "Examples:",
       "  byssus admin traffic",
       "  byssus admin traffic --by-namespace",
+      "  byssus admin traffic --by-caller",
       "  byssus admin traffic --hot-keys readings"
     })
 final class AdminTrafficCommand extends ClientCommand {
@@ -49,6 +51,13 @@ final class AdminTrafficCommand extends ClientCommand {
         names = "--by-namespace",
         description = "List the busiest namespaces, with their averages over the last minute.")
     private boolean byNamespace;
+
+    @Option(
+        names = "--by-caller",
+        description =
+            "List the 10 busiest callers of each namespace, with their averages over the last"
+                + " minute. Refused requests are included.")
+    private boolean byCaller;
 
     @Option(
         names = "--namespace",
@@ -68,6 +77,8 @@ final class AdminTrafficCommand extends ClientCommand {
   protected int run(ByssusClient client) {
     if (selection.byNamespace) {
       printNamespaces(client.status().busiestNamespaces());
+    } else if (selection.byCaller) {
+      printCallers(client.status().busiestCallers());
     } else if (selection.hotKeys != null) {
       printKeys(client.status().hotKeys(selection.hotKeys));
     } else if (selection.namespace != null) {
@@ -114,6 +125,33 @@ final class AdminTrafficCommand extends ClientCommand {
         object.putObject("writes").put("bytes_per_second", load.writtenBytesPerSecond()),
         load.writes());
     return object.put("throttled_per_second", load.throttledPerSecond());
+  }
+
+  private void printCallers(List<CallerRates> callers) {
+    Table table =
+        new Table("CALLER", "NAMESPACE", ">UNITS/S", ">READS/S", ">WRITES/S", ">THROTTLED/S");
+    for (CallerRates each : callers) {
+      table.row(
+          each.caller(),
+          each.namespace(),
+          number(each.unitsPerSecond()),
+          number(each.readsPerSecond()),
+          number(each.writesPerSecond()),
+          number(each.throttledPerSecond()));
+    }
+    output.print(
+        streams, callers, AdminTrafficCommand::callerJson, table, "no requests in the last minute");
+  }
+
+  private static ObjectNode callerJson(CallerRates rates) {
+    return JsonNodeFactory.instance
+        .objectNode()
+        .put("caller", rates.caller())
+        .put("namespace", rates.namespace())
+        .put("units_per_second", rates.unitsPerSecond())
+        .put("reads_per_second", rates.readsPerSecond())
+        .put("writes_per_second", rates.writesPerSecond())
+        .put("throttled_per_second", rates.throttledPerSecond());
   }
 
   private void printKeys(List<HotPartition> keys) {

@@ -3,6 +3,7 @@ package io.byssus.cli.core;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.ByssusClientBuilder;
 import io.byssus.model.ByssusException;
+import io.byssus.model.CallerNames;
 import io.byssus.model.ErrorCode;
 import io.byssus.runtime.config.HostPort;
 import java.nio.file.Path;
@@ -48,6 +49,14 @@ public abstract class ClusterOptions {
 
   @Option(names = "--tls", paramLabel = "DIR", description = TLS_HELP)
   private String tls;
+
+  @Option(
+      names = "--caller-name",
+      paramLabel = "NAME",
+      description =
+          "The name under which quotas count this command, if it has no token or certificate."
+              + " Default: $BYSSUS_CALLER_NAME, else anonymous")
+  private String callerName;
 
   @Option(
       names = "--timeout",
@@ -96,7 +105,7 @@ public abstract class ClusterOptions {
     if (builder == null) {
       // Once only, because the token file may be a pipe.
       target = select();
-      builder = target.client();
+      builder = named(target.client());
     }
     try {
       Optional<String> problem = EndpointProbe.problem(target.endpoints(), timeout);
@@ -115,6 +124,16 @@ public abstract class ClusterOptions {
         .userAgent("byssus-cli")
         .onWarning(warning -> spec.commandLine().getErr().println("warning: " + warning))
         .build();
+  }
+
+  private ByssusClientBuilder named(ByssusClientBuilder client) {
+    Optional<String> name =
+        Optional.ofNullable(callerName).or(() -> ContextFile.variable("BYSSUS_CALLER_NAME"));
+    Optional<String> problem = name.flatMap(CallerNames::problem);
+    if (problem.isPresent()) {
+      throw usage((callerName == null ? "BYSSUS_CALLER_NAME " : "--caller-name ") + problem.get());
+    }
+    return name.map(client::callerName).orElse(client);
   }
 
   private String nextStep() {

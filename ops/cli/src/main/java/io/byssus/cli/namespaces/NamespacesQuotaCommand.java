@@ -7,9 +7,11 @@ import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
 import io.byssus.cli.text.Table;
 import io.byssus.client.ByssusClient;
+import io.byssus.client.admin.CallerLimit;
 import io.byssus.client.admin.NamespaceSizes;
 import io.byssus.client.admin.Quota;
 import io.byssus.client.admin.QuotaUsage;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -24,6 +26,9 @@ import picocli.CommandLine.Parameters;
       "A read costs one unit per 4 KiB of response, and a write one unit per KiB. Requests over the"
           + " quota wait for up to two seconds, then fail with an error that specifies when the"
           + " client may retry. Other namespaces are not affected.",
+      "Callers share the quota fairly, so the busiest is throttled first. With --caller, --units"
+          + " sets a limit for one caller, which also applies without a quota or with"
+          + " --count-only.",
       "In the output, 'requested' is the number of units per second that clients asked for, and"
           + " 'admitted' is the number that the quota allowed."
     },
@@ -33,6 +38,7 @@ import picocli.CommandLine.Parameters;
       "  byssus admin namespaces quota places --units 5000 --count-only",
       "  byssus admin namespaces quota places",
       "  byssus admin namespaces quota places --units 5000",
+      "  byssus admin namespaces quota places --caller token:reports --units 500",
       "  byssus admin namespaces quota places --units 0 --bytes 0"
     })
 final class NamespacesQuotaCommand extends ClientCommand {
@@ -66,8 +72,19 @@ final class NamespacesQuotaCommand extends ClientCommand {
       description = "Measure usage without throttling, to help choose a quota.")
   private boolean countOnly;
 
+  @Option(
+      names = "--caller",
+      paramLabel = "CALLER",
+      description =
+          "Apply --units to this caller alone: a principal such as token:shop, a client's name, or"
+              + " anonymous. 'byssus admin traffic --by-caller' lists the callers.")
+  private String caller;
+
   @Override
   protected void prepare() {
+    if (caller != null && (units == null || bytes != null || countOnly)) {
+      throw usage("--caller requires --units, and cannot be combined with --bytes or --count-only");
+    }
     if (units != null && units < 0) {
       throw usage("--units must be at least 0; 0 removes the limit");
     }
@@ -76,16 +93,20 @@ final class NamespacesQuotaCommand extends ClientCommand {
   @Override
   protected int run(ByssusClient client) {
     QuotaUsage usage = client.admin().quotaUsage(namespace);
-    if (units != null || bytes != null || countOnly) {
+    if (caller != null) {
+      client.admin().setCallerLimit(namespace, caller, units);
+    } else if (units != null || bytes != null || countOnly) {
       client.admin().setQuota(namespace, changed(usage.quota()));
       usage = client.admin().quotaUsage(namespace);
     }
+    List<CallerLimit> limits = client.admin().callerLimits(namespace);
     Optional<NamespaceSizes> sizes = client.admin().describeNamespace(namespace).sizes();
     if (output.json()) {
       ObjectNode object = json(usage);
       sizes
           .filter(NamespacesQuotaCommand::isComplete)
           .ifPresent(s -> object.put("used_bytes", s.diskBytes()));
+      limits.forEach(limit -> put(object.withArray("caller_limits").addObject(), limit));
       Output.print(streams, object);
     } else {
       new Table("NAMESPACE", namespace)
@@ -96,8 +117,33 @@ final class NamespacesQuotaCommand extends ClientCommand {
           .row("admitted", usage.takenPerSecond())
           .lines()
           .forEach(streams.out()::println);
+      print(limits);
     }
     return ExitCodes.OK;
+  }
+
+  private void print(List<CallerLimit> limits) {
+    if (limits.isEmpty()) {
+      return;
+    }
+    Table table = new Table("CALLER", ">UNITS PER SECOND", ">REQUESTED", ">ADMITTED");
+    limits.forEach(
+        each ->
+            table.row(
+                each.caller(),
+                each.unitsPerSecond(),
+                each.askedPerSecond(),
+                each.takenPerSecond()));
+    streams.out().println();
+    table.lines().forEach(streams.out()::println);
+  }
+
+  private static void put(ObjectNode object, CallerLimit limit) {
+    object
+        .put("caller", limit.caller())
+        .put("units_per_second", limit.unitsPerSecond())
+        .put("asked_per_second", limit.askedPerSecond())
+        .put("taken_per_second", limit.takenPerSecond());
   }
 
   private static boolean isComplete(NamespaceSizes sizes) {

@@ -279,6 +279,22 @@ final class EveryRpcTest {
   }
 
   @Test
+  void aCallerNameDoesNotReplaceAnIdentity() {
+    int id = cluster.admin.admin().createNamespace("target-named").id();
+    cluster.admin.admin().setCallerLimit("target-named", "token:app", 1);
+    Channel named = SecuredCluster.withHeader(as("app", "server"), CallHeaders.CALLER_NAME, "x");
+    Rpc get = RpcTable.of("ShardService/Get");
+    List<ByteString> request =
+        List.of(get.request("namespace_id: " + id + " key {partition_key: 'p'}").toByteString());
+    Awaitility.await()
+        .atMost(SecuredCluster.TIMEOUT)
+        .pollInterval(Duration.ofMillis(5))
+        .until(
+            () -> get.call(named, request, Duration.ofMillis(500)).join(),
+            reply -> reply.toString().contains("caller 'token:app' has used up its own quota"));
+  }
+
+  @Test
   void httpCallsAreChargedToTheNamespacesQuota() {
     cluster.admin.admin().createNamespace("target-http");
     call(admin(), "AdminService/SetQuota", "namespace: 'target-http' quota {units_per_second: 1}");

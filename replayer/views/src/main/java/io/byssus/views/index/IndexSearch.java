@@ -115,7 +115,7 @@ public final class IndexSearch {
     }
 
     CompletableFuture<FindResponse> empty() {
-      return generation.documents().hasQuota()
+      return generation.documents().hasQuota() || generation.documents().getCallerLimitsCount() > 0
           ? get(List.of(ANY_KEY)).thenApply(charged -> FindResponse.getDefaultInstance())
           : CompletableFuture.completedFuture(FindResponse.getDefaultInstance());
     }

@@ -204,6 +204,7 @@ final class RestoreWriter implements AutoCloseable {
   private ByssusClient open(Set<String> endpoints) throws IOException {
     ByssusClientBuilder builder =
         ByssusClient.builder()
+            .callerName("byssus-restore")
             .endpoints(endpoints)
             .closeTimeout(Duration.ZERO)
             .userAgent("byssus-restore");

@@ -1,5 +1,6 @@
 package io.byssus.client.internal.admin;
 
+import io.byssus.client.admin.CallerLimit;
 import io.byssus.client.admin.ClusterDescription;
 import io.byssus.client.admin.ClusterSettings;
 import io.byssus.client.admin.DiskUsage;
@@ -21,6 +22,7 @@ import io.byssus.proto.admin.v1.GetQuotaUsageResponse;
 import io.byssus.proto.admin.v1.InitClusterRequest;
 import io.byssus.proto.admin.v1.PlanRebalanceResponse;
 import io.byssus.proto.admin.v1.RepairTopicsRequest;
+import io.byssus.proto.admin.v1.SetCallerLimitRequest;
 import io.byssus.proto.admin.v1.SetQuotaRequest;
 import io.byssus.proto.admin.v1.TopicSelection;
 import java.time.Duration;
@@ -157,6 +159,24 @@ public final class AdminCodec {
                 .setCountOnly(quota.countOnly())
                 .setStoredBytes(quota.storedBytes()))
         .build();
+  }
+
+  public static SetCallerLimitRequest callerLimit(String namespace, String caller, long units) {
+    var request = SetCallerLimitRequest.newBuilder().setNamespace(namespace);
+    request.getLimitBuilder().setCaller(caller).setUnitsPerSecond(units);
+    return request.build();
+  }
+
+  public static List<CallerLimit> callerLimits(GetQuotaUsageResponse usage) {
+    return usage.getCallerLimitsList().stream()
+        .map(
+            each ->
+                new CallerLimit(
+                    each.getLimit().getCaller(),
+                    each.getLimit().getUnitsPerSecond(),
+                    each.getAskedPerSecond(),
+                    each.getTakenPerSecond()))
+        .toList();
   }
 
   public static QuotaUsage usage(GetQuotaUsageResponse usage) {

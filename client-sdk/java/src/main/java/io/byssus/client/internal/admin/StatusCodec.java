@@ -1,6 +1,7 @@
 package io.byssus.client.internal.admin;
 
 import io.byssus.client.admin.NamespaceDescription;
+import io.byssus.client.status.CallerRates;
 import io.byssus.client.status.HealthReport;
 import io.byssus.client.status.HealthReport.Finding;
 import io.byssus.client.status.HealthReport.Severity;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.stream.Stream;
 
 /** Converts the responses about health and traffic. */
 public final class StatusCodec {
@@ -78,6 +80,20 @@ public final class StatusCodec {
       all.add(NamespaceCodec.description(described.build()));
     }
     return all;
+  }
+
+  /** Converts the traffic of a namespace's callers. */
+  public static Stream<CallerRates> callers(NamespaceTraffic namespace) {
+    return namespace.getCallersList().stream()
+        .map(
+            each ->
+                new CallerRates(
+                    namespace.getNamespace(),
+                    each.getCaller(),
+                    each.getReadsPerSecond(),
+                    each.getWritesPerSecond(),
+                    each.getUnitsPerSecond(),
+                    each.getThrottledPerSecond()));
   }
 
   /** Converts the traffic of a namespace. */
