@@ -125,5 +125,4 @@ public final class WriteParts {
   boolean mayThrottle(String namespace) {
     return map.get().namespace(namespace).filter(QuotaGate::counts).isPresent();
   }
-
 }

@@ -229,8 +229,8 @@ class QuotaGateTest {
   @Test
   void newNamesShareOneAccountWhenTheTableIsFull() {
     for (int i = 0; i < 20_000; i++) {
-      nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(10));
       gate.payMore(entry(), "name-" + i, 1);
+      nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(10));
     }
     var heartbeat = HeartbeatRequest.newBuilder();
     gate.report(heartbeat);

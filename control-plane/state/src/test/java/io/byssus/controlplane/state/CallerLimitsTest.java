@@ -4,16 +4,23 @@ import static io.byssus.controlplane.state.CatalogCluster.assertRejected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.byssus.model.ErrorCode;
-import io.byssus.model.Formats;
 import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.proto.internal.v1.ReplaceCommand.Step;
 import io.byssus.proto.internal.v1.SetQuotaCommand;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class CallerLimitsTest {
   private final CatalogCluster cluster = new CatalogCluster();
+
+  @BeforeEach
+  void limitsNeedFormat5() {
+    cluster.grant(CatalogCommands.raiseFormat(4));
+    assertRejected(ErrorCode.FORMAT_NOT_RAISED, "format 5", cluster.refuse(limit("app", 1)));
+    cluster.grant(CatalogCommands.raiseFormat(5));
+  }
 
   private static ControlCommand.Builder limit(String caller, long units) {
     var command = ControlCommand.newBuilder();
@@ -44,7 +51,6 @@ class CallerLimitsTest {
             .setSetQuota(SetQuotaCommand.newBuilder().setNamespace("films")));
 
     assertEquals(List.of("anonymous=6", "token:shop=8"), limits("films"));
-    assertEquals(5, Formats.neededBy(limit("loader", 1).build()));
   }
 
   @Test
