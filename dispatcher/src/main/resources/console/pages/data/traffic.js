@@ -36,7 +36,8 @@ const namespaceLink = ({ namespace }) =>
 const CALLER_COLUMNS = [
   {
     title: 'Caller',
-    cell: ({ caller }) => (caller === '(other)' ? html`<span class="muted">${caller}</span>` : html`<code>${caller}</code>`),
+    cell: ({ caller }) =>
+      caller === '(other)' ? html`<span class="muted">${caller}</span>` : html`<code>${caller}</code>`,
   },
   { title: 'Namespace', cell: namespaceLink },
   { title: 'Units', class: 'number', cell: (load) => rate(load.unitsPerSecond) },
