@@ -6,12 +6,19 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.Sets;
 import io.byssus.kafka.EmbeddedKafka;
+import io.byssus.ports.FreePorts;
 import io.byssus.runtime.LibraryField;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.SharedProducer;
 import io.byssus.runtime.kafka.Topics;
+import io.byssus.testkit.proxy.FaultProxy;
+import io.byssus.testkit.proxy.Passage;
+import io.byssus.testkit.proxy.ProxyLoop;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -19,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -76,6 +84,46 @@ final class SharedClientsTest {
       assertEquals(1, stays.create("admin", 1, Map.of()).size());
     }
     await().until(() -> shared.stream().noneMatch(Thread::isAlive));
+  }
+
+  @Test
+  void readsThatQueueGetMoreAdminClients() throws IOException {
+    Set<Thread> before = threads("byssus-topics");
+    Set<Thread> started;
+    try (var proxies = new ProxyLoop();
+        FaultProxy proxy =
+            proxies.open(loopback(FreePorts.nextUntilExit()), loopback(broker.port()));
+        Topics topics = new KafkaClients("127.0.0.1:" + proxy.port()).topics("test")) {
+      proxy.set(Passage.DROP);
+      var calls = Stream.generate(() -> topics.admin().listTopics().names()).limit(100).toList();
+      started = threads("byssus-topics");
+      started.removeAll(before);
+      assertEquals(16, started.size());
+
+      proxy.cut();
+      proxy.heal();
+      calls.forEach(call -> Topics.get(call, "list the topics"));
+    }
+    await().until(() -> started.stream().noneMatch(Thread::isAlive));
+  }
+
+  @Test
+  void readsThatFollowEachOtherShareOneAdminClient() {
+    Set<Thread> before = threads("byssus-topics");
+    try (Topics topics = kafka().topics("test")) {
+      List<TopicPartition> partitions = topics.create("sequence", 1, Map.of());
+      for (int i = 0; i < 50; i++) {
+        topics.ends(partitions);
+        topics.committed("group");
+        topics.names();
+        topics.describe("absent");
+      }
+      assertEquals(1, Sets.difference(threads("byssus-topics"), before).size());
+    }
+  }
+
+  private static InetSocketAddress loopback(int port) {
+    return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
   }
 
   @Test

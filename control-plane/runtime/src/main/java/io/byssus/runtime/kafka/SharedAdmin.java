@@ -16,25 +16,23 @@ import org.apache.kafka.common.KafkaException;
  * unless it was the last handle. Thread-safe.
  *
  * <p>An admin client sends one request at a time to each broker. Changes, which wait for Kafka's
- * controller, therefore use a second client, so that they do not delay the reads of other users.
+ * controller, therefore use a second pool, so that they do not delay the reads of other users.
  */
 final class SharedAdmin implements InvocationHandler {
-  // Not zero, which Kafka's client can take for unlimited.
-  private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(100);
 
   private static final String READS = "byssus-topics";
   private static final String CHANGES = "byssus-topic-changes";
 
   private record Key(KafkaClients kafka, Duration timeout, String clientId) {}
 
-  private static final SharedClients<Key, Admin> CLIENTS =
+  private static final SharedClients<Key, AdminPool> CLIENTS =
       new SharedClients<>(
-          key -> key.kafka().admin(key.clientId(), key.timeout()),
-          admin -> admin.close(CLOSE_TIMEOUT));
+          key -> new AdminPool(() -> key.kafka().admin(key.clientId(), key.timeout())),
+          AdminPool::close);
 
   private final KafkaClients kafka;
   private final Duration timeout;
-  private final Map<Key, Admin> acquired = new HashMap<>();
+  private final Map<Key, AdminPool> acquired = new HashMap<>();
   private boolean closed;
 
   private SharedAdmin(KafkaClients kafka, Duration timeout) {
@@ -46,7 +44,7 @@ final class SharedAdmin implements InvocationHandler {
   static Admin open(KafkaClients kafka, Duration timeout) {
     var handle = new SharedAdmin(kafka, timeout);
     // Reports invalid settings now, as an unshared client does.
-    handle.client(READS);
+    handle.pool(READS);
     return (Admin)
         Proxy.newProxyInstance(Admin.class.getClassLoader(), new Class<?>[] {Admin.class}, handle);
   }
@@ -63,13 +61,13 @@ final class SharedAdmin implements InvocationHandler {
     }
     boolean reads = name.startsWith("list") || name.startsWith("describe");
     try {
-      return method.invoke(client(reads ? READS : CHANGES), args);
+      return pool(reads ? READS : CHANGES).start(admin -> method.invoke(admin, args));
     } catch (InvocationTargetException e) {
       throw e.getCause();
     }
   }
 
-  private synchronized Admin client(String clientId) {
+  private synchronized AdminPool pool(String clientId) {
     if (closed) {
       throw new KafkaException("The admin client is closed");
     }

@@ -7,6 +7,7 @@ import io.byssus.client.ByssusClient;
 import io.byssus.client.Key;
 import io.byssus.client.StoredRecord;
 import io.byssus.client.definitions.GenerationDescription;
+import io.byssus.client.definitions.Guarantee;
 import io.byssus.client.definitions.PartDescription;
 import io.byssus.mariadb.EmbeddedMariaDb;
 import io.byssus.runtime.kafka.KafkaClients;
@@ -18,6 +19,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -66,6 +68,15 @@ final class Diamonds {
         document: {balanced: row.balanced, note: row.note, rate: row.rate}}}
       """;
 
+  private static final String NOTES =
+      """
+      {apiVersion: byssus/v1, kind: View, metadata: {name: noted}, spec: {from: shop,
+        table: shop.notes, partitions: 1, atomicity: %s, document: {n: row.n}}}
+      ---
+      {apiVersion: byssus/v1, kind: Aggregate, metadata: {name: note-counts}, spec: {
+        from: View/noted, by: row.n, partitions: 1}}
+      """;
+
   private final ByssusClient client;
   private final EmbeddedMariaDb database;
   private final KafkaClients kafka;
@@ -92,6 +103,18 @@ final class Diamonds {
     }
     noDocumentMixesCommits();
     aSleepingInputDoesNotHoldItsReaderAfterCaptureRestarts();
+    anAggregateRegainsWholeCommitsWithItsInput();
+  }
+
+  private void anAggregateRegainsWholeCommitsWithItsInput() {
+    for (String atomicity : List.of("transaction", "row", "transaction")) {
+      client.definitions().apply(NOTES.formatted(atomicity));
+      await(
+          () ->
+              assertEquals(
+                  Optional.of(atomicity),
+                  serving("Aggregate note-counts").guarantee().map(Guarantee::atomicity)));
+    }
   }
 
   /** Commits without a pause, and reads until the documents have the last commit. */

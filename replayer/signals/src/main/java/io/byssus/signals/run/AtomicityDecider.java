@@ -30,12 +30,21 @@ record AtomicityDecider(
    * The mode of a generation.
    *
    * @param weakness why it is not {@code transaction}, unless the definition has chosen that
+   * @param forced whether the definition has {@code transaction}, but an input prevents it
    */
-  record Decision(Atomicity atomicity, Optional<Weakness> weakness) {
-    static final Decision ROW = new Decision(Atomicity.ROW, Optional.empty());
+  record Decision(Atomicity atomicity, Optional<Weakness> weakness, boolean forced) {
+    static final Decision ROW = new Decision(Atomicity.ROW, Optional.empty(), false);
 
-    private static Decision unless(Optional<Weakness> weakness) {
-      return new Decision(weakness.isPresent() ? Atomicity.ROW : Atomicity.TRANSACTION, weakness);
+    /** {@code chosen} is whether the definition has {@code transaction} already. */
+    private static Decision unless(Optional<Weakness> weakness, boolean chosen) {
+      return weakness.isPresent()
+          ? new Decision(Atomicity.ROW, weakness, chosen)
+          : new Decision(Atomicity.TRANSACTION, weakness, false);
+    }
+
+    /** Whether later generations have {@code row} too, whatever their inputs are. */
+    boolean keepsRow() {
+      return !isGated() && !forced;
     }
 
     boolean isGated() {
@@ -45,17 +54,19 @@ record AtomicityDecider(
     private byte[] toJson() {
       return JsonValues.write(
           weakness
-              .map(one -> Map.of("input", one.input(), "reason", one.reason()))
+              .<Map<String, ?>>map(
+                  one -> Map.of("input", one.input(), "reason", one.reason(), "forced", forced))
               .orElse(Map.of(Atomicity.KEY, atomicity.name())));
     }
 
     private static Decision fromJson(byte[] json) {
       Map<String, Object> fields = JsonValues.readObject(json);
       return fields.get(Atomicity.KEY) instanceof String name
-          ? new Decision(Atomicity.valueOf(name), Optional.empty())
+          ? new Decision(Atomicity.valueOf(name), Optional.empty(), false)
           : unless(
               Optional.of(
-                  new Weakness((String) fields.get("input"), (String) fields.get("reason"))));
+                  new Weakness((String) fields.get("input"), (String) fields.get("reason"))),
+              Boolean.TRUE.equals(fields.get("forced")));
     }
   }
 
@@ -86,14 +97,15 @@ record AtomicityDecider(
 
   private Decision propose(SignalNames names, EventSpec spec) {
     Optional<Decision> kept = spec.atomicity().isPresent() ? Optional.empty() : predecessor(names);
-    if (kept.isPresent() && !kept.get().isGated()) {
+    if (kept.isPresent() && kept.get().keepsRow()) {
       return kept.get();
     }
     boolean chosen = spec.atomicity().isPresent() || kept.isPresent();
     return Decision.unless(
         inputs().stream()
             .flatMap(input -> (chosen ? input.lackOfCommits() : objection(input)).stream())
-            .findFirst());
+            .findFirst(),
+        chosen);
   }
 
   private Optional<Weakness> objection(CutInput input) {
