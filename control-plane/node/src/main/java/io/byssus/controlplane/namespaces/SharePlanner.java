@@ -21,9 +21,6 @@ final class SharePlanner {
   /** A caller is given this multiple of its last demand, which may grow. */
   private static final double ROOM_TO_GROW = 1.1;
 
-  /** The same if it has waiting requests, because it then requests only what it receives. */
-  private static final double ROOM_IF_WAITING = 2;
-
   private final double heartbeatSeconds;
   private final int processes;
   private final Map<String, Demand> callers = new HashMap<>();
@@ -65,7 +62,7 @@ final class SharePlanner {
   }
 
   private static double wanted(CallerDemand demand) {
-    return demand.getAskedPerSecond() * (demand.getWaiting() ? ROOM_IF_WAITING : ROOM_TO_GROW);
+    return demand.getAskedPerSecond() * ROOM_TO_GROW;
   }
 
   /** Includes the rate that pays the debt by the next heartbeat. */

@@ -42,7 +42,6 @@ class CallerQuotaModelTest {
   @ParameterizedTest
   @EnumSource
   void theModelFailsWithout(Rule rule) {
-    boolean fairness = rule == Rule.WEIGHTS || rule == Rule.WAITING;
     var failure =
         assertThrows(
             AssertionError.class,
@@ -50,7 +49,7 @@ class CallerQuotaModelTest {
                 LongStream.range(0, 300)
                     .forEach(
                         seed -> {
-                          if (fairness) {
+                          if (rule == Rule.WEIGHTS) {
                             fair(seed, Set.of(rule));
                           } else {
                             modest(seed, Set.of(rule));

@@ -38,8 +38,6 @@ final class QuotaModel {
     WEIGHTS,
     /** A caller within its share has credit, even without a busier caller in its process. */
     STANDING,
-    /** A caller with waiting requests is assumed to want more. */
-    WAITING,
     /** Waiting requests take only a part of a process's open calls. */
     PLACES
   }
@@ -169,9 +167,6 @@ final class QuotaModel {
     maxReported = Math.max(maxReported, demand.getCallersCount());
     if (off.contains(Rule.DEMAND_BY_CALLER)) {
       demand.clearCallers();
-    }
-    if (off.contains(Rule.WAITING)) {
-      demand.getCallersBuilderList().forEach(caller -> caller.clearWaiting());
     }
   }
 

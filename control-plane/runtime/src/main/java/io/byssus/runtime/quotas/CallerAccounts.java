@@ -221,8 +221,7 @@ final class CallerAccounts {
     double repaid = account.queue.isEmpty() ? 0 : Math.max(0, account.reportedDebt - account.debt);
     return demand
         .setAskedPerSecond(demand.getAskedPerSecond() + (account.asked + repaid) / seconds)
-        .setDebt(demand.getDebt() + Math.max(0, account.debt))
-        .setWaiting(demand.getWaiting() || !account.queue.isEmpty());
+        .setDebt(demand.getDebt() + Math.max(0, account.debt));
   }
 
   /** Also leaves room in a full table, so that a busy newcomer gets an account of its own. */
