@@ -77,6 +77,9 @@ public final class Formats {
   /** Namespaces can be purged, and a halted replica discards them before their drop. */
   public static final int PURGES = 5;
 
+  /** The format from which damaged replicas are rebuilt automatically. */
+  public static final int REPAIRS = 5;
+
   /** The highest format that this release reads, and writes once the cluster has reached it. */
   public static final int HIGHEST = 5;
 

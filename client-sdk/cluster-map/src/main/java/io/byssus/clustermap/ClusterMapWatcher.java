@@ -143,6 +143,14 @@ public final class ClusterMapWatcher implements AutoCloseable {
     this.thread = Threads.unstarted("cluster-map-watcher", this::run);
   }
 
+  /** The cluster that an intact cached map belongs to. */
+  public static Optional<String> cachedClusterId(Path file) {
+    return new MapFile(file)
+        .read()
+        .map(map -> map.getCluster().getClusterId())
+        .filter(id -> !id.isEmpty());
+  }
+
   /** The newest map. */
   public ClusterImage current() {
     return current;

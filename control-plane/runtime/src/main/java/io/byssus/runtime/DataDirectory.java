@@ -146,9 +146,13 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   private String readOrMakeInstanceId() throws IOException {
-    var known = read(INSTANCE_ID);
+    // A damaged id is replaced, which makes the process a new instance of its node.
+    Optional<String> known =
+        read(INSTANCE_ID)
+            .map(bytes -> new String(bytes, US_ASCII).trim())
+            .filter(id -> id.matches("[!-~]+"));
     if (known.isPresent()) {
-      return new String(known.get(), US_ASCII).trim();
+      return known.get();
     }
     String made = UUID.randomUUID().toString();
     write(INSTANCE_ID, made.getBytes(US_ASCII));

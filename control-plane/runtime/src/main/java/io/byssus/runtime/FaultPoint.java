@@ -17,6 +17,8 @@ public enum FaultPoint {
   SKIP_WRITE,
   /** A replica applies writes that their writer's window rejects. */
   IGNORE_WRITER_WINDOWS,
+  /** A replica treats the records in a damaged file as absent. */
+  IGNORE_DAMAGE,
   /** A change source commits each change with the position of the previous one. */
   LATE_POSITIONS,
   /** A namespace sink keeps deleted rows, and those that a snapshot did not find. */

@@ -20,6 +20,8 @@ public enum HaltReason {
   NEEDS_SNAPSHOT,
   /** The disk or the database failed. */
   STORAGE_FAILED,
+  /** A file of the replica is corrupt, truncated or missing, so the replica must be rebuilt. */
+  FILE_DAMAGED,
   /** A fault of Byssus itself. */
   APPLY_FAILED
 }

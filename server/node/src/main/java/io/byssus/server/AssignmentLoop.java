@@ -79,9 +79,12 @@ final class AssignmentLoop implements AutoCloseable {
     tellReadiness(image);
   }
 
-  /** From the first map on the data belongs to one cluster: a map of another is refused. */
+  /**
+   * From the first map on the data belongs to one cluster: a map of another is refused. A damaged
+   * stamp is written again.
+   */
   private void stamp(ClusterImage image) throws IOException {
-    if (image.cluster().isPresent() && clusterOf(data).isEmpty()) {
+    if (image.cluster().isPresent() && !clusterOf(data).equals(image.clusterId())) {
       data.write(CLUSTER_STAMP, image.clusterId().getBytes(StandardCharsets.UTF_8));
     }
   }

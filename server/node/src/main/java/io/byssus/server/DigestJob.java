@@ -74,7 +74,7 @@ final class DigestJob {
 
   private void failed(RuntimeException failure) {
     if (ShardDump.isCorruption(failure)) {
-      end(result -> result.setCorruption(String.valueOf(failure.getCause().getMessage())));
+      end(result -> result.setCorruption(String.valueOf(failure.getMessage())));
     } else {
       fail("failed to compute its digest: " + failure.getMessage());
     }
@@ -102,14 +102,16 @@ final class DigestJob {
       return;
     }
     try (ShardDump view = taken.get()) {
-      long digest =
-          view.digest(
-              bytes -> {
-                if (hasEnded()) {
-                  throw new CancellationException();
-                }
-                pace.accept(bytes);
-              });
+      LongConsumer progress =
+          bytes -> {
+            if (hasEnded()) {
+              throw new CancellationException();
+            }
+            pace.accept(bytes);
+          };
+      // The digest reads neither cached blocks nor the other files from the disk.
+      view.verifyFiles(progress);
+      long digest = view.digest(progress);
       end(result -> result.setDigest(digest));
     } catch (RuntimeException e) {
       failed(e);

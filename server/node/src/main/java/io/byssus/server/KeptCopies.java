@@ -119,6 +119,8 @@ final class KeptCopies {
     Optional<Path> gone = takeOld();
     if (gone.isPresent()) {
       DataDirectory.deleteTree(gone.get());
+      String shard = gone.get().getFileName().toString().replace(DELETED, "");
+      ShardDirectories.deleteDamaged(shards.resolve(shard));
     }
   }
 

@@ -42,10 +42,9 @@ final class Replica implements ReplayTarget {
   private final ShardReaders readers = new ShardReaders();
   private final DigestPoints digests = new DigestPoints();
   final AppliedLoads loads = new AppliedLoads(this::open);
+  final ReplicaHalt halt = new ReplicaHalt();
   private volatile Shard shard;
   private volatile LogEndTracker logEnd;
-  private volatile String halted;
-  private volatile String refused;
   private volatile long epoch;
   private volatile long logTimeMillis;
   private final LongAdder answers = new LongAdder();
@@ -80,6 +79,7 @@ final class Replica implements ReplayTarget {
             lastAtEnd == 0 ? 0 : TimeUnit.MILLISECONDS.toNanos(ageMillis));
     shard = opened;
     tellProgress(opened);
+    opened.integrity().onDamage(cause -> halted(HaltReason.FILE_DAMAGED, cause));
   }
 
   /** The clock that the replica's ages are measured by. */
@@ -153,23 +153,22 @@ final class Replica implements ReplayTarget {
 
   @Override
   public void logRefused(String why) {
-    refused = why;
+    halt.logRefused(why);
     changed.run();
   }
 
   @Override
   public void logAccepted() {
-    refused = null;
+    halt.logAccepted();
   }
 
   @Override
   public void halted(HaltReason reason, String message) {
-    halted = reason + ": " + message;
-    changed.run();
-    log.error("replica halted: shard={} reason={} message=\"{}\"", number, reason, message);
-    endWaiting(
-        new ByssusException(
-            ErrorCode.REPLICA_HALTED, "the replica of shard " + number + " has halted: " + halted));
+    if (halt.set(reason, message)) {
+      changed.run();
+      log.error("replica halted: shard={} reason={} message=\"{}\"", number, reason, message);
+      endWaiting(halt.error(number));
+    }
   }
 
   private void endWaiting(ByssusException why) {
@@ -179,31 +178,24 @@ final class Replica implements ReplayTarget {
 
   /** Why the replica stands still, where it does. */
   Optional<String> haltReason() {
-    String now = halted;
-    if (now != null) {
-      return Optional.of(now);
-    }
-    now = refused;
-    return now == null ? Optional.empty() : Optional.of(HaltReason.LOG_NOT_OURS + ": " + now);
+    return halt.reason();
   }
 
   /** The shard, to read from. Throws a {@link ByssusException} if it is not open. */
   Shard open() {
     Shard open = shard;
     if (open == null) {
-      String why = halted;
-      throw why == null
-          ? new ByssusException(
-              ErrorCode.SHARD_NOT_HERE, "the replica of shard " + number + " is being opened")
+      throw halt.isFinal()
+          ? halt.error(number)
           : new ByssusException(
-              ErrorCode.REPLICA_HALTED, "the replica of shard " + number + " has halted: " + why);
+              ErrorCode.SHARD_NOT_HERE, "the replica of shard " + number + " is being opened");
     }
     return open;
   }
 
-  /** Whether the replica is open and was ever at the log's end; else it answers no reads. */
+  /** Whether the replica is open, undamaged and was at the log's end; else it answers no reads. */
   boolean isWhole() {
-    return shard != null && logEnd.isWhole();
+    return shard != null && logEnd.isWhole() && !halt.isDamage();
   }
 
   /**
@@ -215,6 +207,9 @@ final class Replica implements ReplayTarget {
     open();
     if (isWhole()) {
       return;
+    }
+    if (halt.isDamage()) {
+      throw halt.error(number);
     }
     Optional<String> why = haltReason();
     if (why.isPresent()) {
@@ -329,12 +324,12 @@ final class Replica implements ReplayTarget {
 
   /** What others are told of the replica. */
   ReplicaReport report() {
+    shardIfOpen().ifPresent(open -> open.integrity().checkBackgroundWork());
     ReplicaReport.Builder report =
         ReplicaReport.newBuilder()
             .setShard(number)
             .setEpoch(epoch)
             .setState(state())
-            .setBuilding(halted != null && !isWhole())
             .setHaltReason(haltReason().orElse(""));
     Shard open = shard;
     if (open != null) {
@@ -345,13 +340,13 @@ final class Replica implements ReplayTarget {
           .setLagRecords(logEnd.lagRecords())
           .setAgeMs(logEnd.ageMillis(nanoTime.getAsLong()))
           .setBehindMs(logEnd.behindMillis(nanoTime.getAsLong()))
-          .setBuilding(!logEnd.isWhole())
           .setAnswers(answers.sum())
           .setRecordsEstimate(open.recordsEstimate())
           .setUnflushedBytes(open.unflushedBytes())
           .setDiskBytes(open.diskBytes());
     }
-    return report.build();
+    // Readers use a halted replica as a last resort, unless it is being built.
+    return report.setBuilding((open != null || halt.isFinal()) && !isWhole()).build();
   }
 
   /** The highest append time of the records applied since the replica was opened; 0: none. */

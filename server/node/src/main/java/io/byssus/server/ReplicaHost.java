@@ -60,10 +60,8 @@ final class ReplicaHost implements AutoCloseable {
   final Rescues rescues;
   private final Optional<SnapshotInstaller> installer;
   private final Set<Replica> flushed = ConcurrentHashMap.newKeySet();
-  private final Set<Integer> discarded = ConcurrentHashMap.newKeySet();
+  private final Rebuilds rebuilds;
   private final Map<Integer, Replica> replicas = new ConcurrentSkipListMap<>();
-  private final Map<Integer, Long> startedRebuilds = new ConcurrentHashMap<>();
-  private volatile Map<Integer, Long> rebuilds = Map.of();
   private volatile Set<Integer> standby = Set.of();
   private volatile Set<Integer> outvoted = Set.of();
   private final List<PendingShards> loops = new CopyOnWriteArrayList<>();
@@ -91,6 +89,7 @@ final class ReplicaHost implements AutoCloseable {
     this.applyThreads = applyThreads;
     this.metrics = metrics;
     this.installer = installer;
+    this.rebuilds = new Rebuilds(shards, unsettled::add);
     this.keptCopies = new KeptCopies(shards, ElapsedClock.OF_PROCESS);
     this.rescues = new Rescues(shards, storage);
     this.retries = new StorageRetries(shards, rescues, ElapsedClock.OF_PROCESS);
@@ -105,22 +104,9 @@ final class ReplicaHost implements AutoCloseable {
     return keptCopies;
   }
 
-  /** The shards whose halted replica is set aside and built again, by a recovery's decision. */
-  void discard(List<Integer> numbers) {
-    discarded.retainAll(numbers);
-    discarded.addAll(numbers);
-    numbers.forEach(unsettled::add);
-  }
-
-  /** By shard, the operation for which the replica is set aside and built again. */
-  void rebuild(Map<Integer, Long> operations) {
-    rebuilds = Map.copyOf(operations);
-    operations.keySet().forEach(unsettled::add);
-  }
-
-  /** By shard, the last such operation. Call it before {@link #reports}, which must be newer. */
-  Map<Integer, Long> startedRebuilds() {
-    return Map.copyOf(startedRebuilds);
+  /** The control plane's orders to build replicas again. */
+  Rebuilds rebuilds() {
+    return rebuilds;
   }
 
   /** Brings the replicas in line with a map. */
@@ -183,28 +169,28 @@ final class ReplicaHost implements AutoCloseable {
   private boolean hold(ShardAssignment assignment, ClusterImage map) {
     int number = assignment.getShard();
     Replica held = replicas.get(number);
-    Long rebuild = rebuilds.get(number);
-    boolean discards =
-        held != null && rebuild != null && !rebuild.equals(startedRebuilds.get(number));
+    Optional<Rebuilds.Order> rebuild = rebuilds.due(number);
+    boolean discards = held != null && rebuild.isPresent();
     // Closing the replica cancels a download whose result is not taken.
     Optional<SnapshotInstaller.Result> result =
         installer.filter(each -> !discards).flatMap(each -> each.result(number));
     if (held == null) {
       open(assignment, map, true, () -> keptCopies.held(number));
     } else if (discards) {
-      open(assignment, map, true, () -> ShardDirectories.setAside(directory(number)));
-      startedRebuilds.put(number, rebuild);
+      open(assignment, map, true, () -> rebuild.get().setAside(directory(number)));
+      rebuilds.started(number, rebuild.get());
     } else if (result.isPresent() && result.get().failure().isEmpty()) {
       open(assignment, map, false, result.get().install());
     } else if (result.isPresent() && held.state() == ReplicaState.OPENING) {
       // The log may still reach back far enough; otherwise the replica halts and is retried.
       open(assignment, map, false, () -> {});
-    } else if (discarded.remove(number) && held.state() == ReplicaState.HALTED) {
+    } else if (rebuilds.takeDiscard(number) && held.state() == ReplicaState.HALTED) {
       open(assignment, map, true, () -> ShardDirectories.setAside(directory(number)));
     } else if (retries.isDue(held, map)) {
       open(assignment, map, true, () -> rescues.startIfWanted(identity(map, number), map));
     } else {
       held.epoch(assignment.getEpoch());
+      held.halt.noteWithheld(rebuilds.withheld(number));
       result.flatMap(SnapshotInstaller.Result::failure).ifPresent(why -> why.halt(held));
       installer.ifPresent(
           each -> each.retryIfNeeded(held, identity(map, number), incarnation(map)));
@@ -279,6 +265,7 @@ final class ReplicaHost implements AutoCloseable {
       try {
         replica.open().flush();
         flushed.add(replica);
+        ShardDirectories.deleteDamaged(directory(replica.shard()));
       } catch (ReplayHaltedException e) {
         replica.halted(e.reason(), e.getMessage());
       }
@@ -372,6 +359,7 @@ final class ReplicaHost implements AutoCloseable {
           replica.report().toBuilder().setFlushPending(!flushed.contains(replica));
       report.setStandby(standby.contains(replica.shard()));
       installer.ifPresent(each -> each.describe(report));
+      rebuilds.describe(replica, report);
       return Optional.of(report.build());
     } catch (ByssusException e) {
       log.debug("Failed to report replica status: shard={}", replica.shard(), e);

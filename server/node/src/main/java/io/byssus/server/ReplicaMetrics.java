@@ -5,6 +5,7 @@ import io.byssus.runtime.Meters;
 import io.byssus.storage.ApplyCounts;
 import io.byssus.storage.NodeStorage;
 import io.byssus.storage.rowcache.RowCache;
+import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -16,10 +17,16 @@ import java.util.function.ToLongFunction;
 /** The meters of a server's replicas, by shard, and of what they share. */
 final class ReplicaMetrics {
   private final MeterRegistry registry;
+  private final Counter damages;
   private final Map<Integer, Meters> meters = new ConcurrentHashMap<>();
 
   ReplicaMetrics(MeterRegistry registry, NodeStorage storage) {
     this.registry = registry;
+    this.damages =
+        Counter.builder("byssus.storage.damages")
+            .description(
+                "How often a damaged file has taken a replica of this server out of service")
+            .register(registry);
     Gauge.builder("byssus.storage.memtable.bytes", storage, NodeStorage::memtableBytes)
         .description(
             "Bytes of applied writes that are not yet flushed to disk, across all replicas")
@@ -53,8 +60,13 @@ final class ReplicaMetrics {
         () -> replica.ageMillis() / 1_000.0);
     added.gauge(
         "byssus.replica.halted",
-        "1 if the replica has halted and needs an operator",
+        "1 if the replica has halted",
         () -> replica.state() == ReplicaState.HALTED ? 1 : 0);
+    added.gauge(
+        "byssus.replica.damaged",
+        "1 if the replica has a damaged file, until its rebuild begins",
+        () -> replica.halt.isDamage() ? 1 : 0);
+    replica.halt.onDamage(damages::increment);
     added.gauge(
         "byssus.replica.dead.letters",
         "Undecodable records waiting to be copied to the dead-letter topic",

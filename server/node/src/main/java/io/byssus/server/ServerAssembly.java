@@ -195,8 +195,8 @@ final class ServerAssembly implements NodeRuntime.Assembly {
               damage.report(heartbeat);
               restores.report(heartbeat);
               heartbeat
-                  .putAllStartedRebuilds(host.startedRebuilds())
                   .setDisk(room.measure())
+                  .putAllStartedRebuilds(host.rebuilds().started())
                   .setReads(TrafficMeters.reads(metrics))
                   .addAllReplicas(UndroppedNamespaces.reports(map.current(), host))
                   .addAllKeptCopies(host.keptCopies().reports(map.current()));
@@ -207,8 +207,7 @@ final class ServerAssembly implements NodeRuntime.Assembly {
               snapshots.answered(answer);
               digests.answered(answer);
               restores.answered(answer);
-              host.rebuild(answer.getRebuildsMap());
-              host.discard(answer.getDiscardedReplicasList());
+              host.rebuilds().answered(answer);
               host.keptCopies().spare(answer.getSpareCopiesList());
             });
     node.closeAtStop(

@@ -35,6 +35,43 @@ final class ShardDirectories {
     DataDirectory.deleteTree(old);
   }
 
+  /**
+   * Keeps a damaged directory until {@link #deleteDamaged}. If one is kept already, the directory
+   * holds a rebuild that never completed, which is deleted instead.
+   */
+  static void keepDamaged(Path directory) throws IOException {
+    if (Files.exists(damaged(directory))) {
+      delete(directory);
+    } else {
+      AtomicFile.rename(directory, damaged(directory));
+      log.warn("Keeping a damaged replica until it is rebuilt: directory={}", damaged(directory));
+    }
+  }
+
+  /** Deletes the damaged predecessor of a shard's directory, if there is one. */
+  static void deleteDamaged(Path directory) {
+    try {
+      if (Files.exists(damaged(directory))) {
+        delete(damaged(directory));
+        log.info("Deleted the files of a damaged replica: directory={}", damaged(directory));
+      }
+    } catch (IOException e) {
+      log.warn("Failed to delete a damaged replica: directory={}", damaged(directory), e);
+    }
+  }
+
+  private static Path damaged(Path directory) {
+    return directory.resolveSibling(directory.getFileName() + ".damaged");
+  }
+
+  /** After a crash, the directory is whole or absent; the next start clears the work folder. */
+  private static void delete(Path directory) throws IOException {
+    Path gone = Files.createDirectories(directory.resolveSibling("work")).resolve("deleted");
+    DataDirectory.deleteTree(gone);
+    Files.move(directory, gone);
+    DataDirectory.deleteTree(gone);
+  }
+
   /** Renames a shard's directory whose data may exist nowhere else. It is never deleted. */
   static void setAside(Path directory) throws IOException {
     Path aside = directory;

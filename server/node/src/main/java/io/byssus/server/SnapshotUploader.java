@@ -13,6 +13,7 @@ import io.byssus.storage.NodeStorage;
 import io.byssus.storage.Shard;
 import io.byssus.storage.ShardCopy;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -56,7 +57,7 @@ final class SnapshotUploader {
       try (Stream<Path> listed = Files.list(checkpoint)) {
         files = listed.sorted().toList();
       }
-      ShardCopy copy = ShardCopy.read(checkpoint, storage);
+      ShardCopy copy = readCheckpoint(shard);
       SnapshotStore objects =
           new SnapshotStore(store, copy.identity().clusterId(), task.getShard());
       SnapshotUpload upload = new SnapshotUpload(objects, task.getSequence());
@@ -73,6 +74,15 @@ final class SnapshotUploader {
           .build();
     } finally {
       DataDirectory.deleteTree(checkpoint);
+    }
+  }
+
+  private ShardCopy readCheckpoint(Shard shard) throws IOException {
+    try {
+      return ShardCopy.read(checkpoint, storage);
+    } catch (IOException e) {
+      shard.integrity().verifyAll(bytes -> {});
+      throw e;
     }
   }
 
@@ -100,9 +110,10 @@ final class SnapshotUploader {
         .keySet()
         .retainAll(
             files.stream().map(file -> file.getFileName().toString()).collect(Collectors.toSet()));
+    String name = "";
     try {
       for (Path file : files) {
-        String name = file.getFileName().toString();
+        name = file.getFileName().toString();
         if (!ShardCopy.isDataFile(file)) {
           upload.add(file, SnapshotUpload.hash(file, pace), false);
         } else if (!known.containsKey(name)) {
@@ -122,6 +133,10 @@ final class SnapshotUploader {
       } catch (IOException alsoFailed) {
         // The control plane deletes the rest after the shard's next snapshot.
         e.addSuppressed(alsoFailed);
+      }
+      // The store also refuses a file that no longer has its hash.
+      if (!(e instanceof InterruptedIOException) && shard.integrity().isDamaged(name)) {
+        throw new IOException("the replica's file " + name + " is damaged", e);
       }
       throw e;
     }

@@ -1,6 +1,7 @@
 package io.byssus.storage;
 
 import com.google.protobuf.ByteString;
+import io.byssus.model.ByssusException;
 import io.byssus.model.Position;
 import io.byssus.proto.internal.v1.WriteOutcome;
 import io.byssus.proto.log.v1.WriterStamp;
@@ -57,6 +58,7 @@ public final class Shard implements AutoCloseable {
     this.namespaces = applier.namespaces();
     this.space = new ShardSpace(store, uses, node, this::namespaces);
 
+    store.files().flushed(applied);
     node.opened(this, store);
   }
 
@@ -64,7 +66,8 @@ public final class Shard implements AutoCloseable {
    * Opens a shard, creating it where the directory holds none, or the unused one of a log that the
    * same cluster had before.
    *
-   * @throws ReplayHaltedException LOG_NOT_OURS where the data came from another log; STORAGE_FAILED
+   * @throws ReplayHaltedException LOG_NOT_OURS where the data came from another log;
+   *     STORAGE_FAILED; FILE_DAMAGED
    */
   public static Shard open(Path directory, ShardIdentity identity, NodeStorage node) {
     return open(directory, identity, 1, node);
@@ -78,7 +81,7 @@ public final class Shard implements AutoCloseable {
       return new Shard(node, store, identity);
     } catch (RuntimeException e) {
       store.close();
-      throw e;
+      throw StoreDamage.asHalt(e);
     }
   }
 
@@ -166,6 +169,8 @@ public final class Shard implements AutoCloseable {
       if (halt.isPresent()) {
         throw halt.get();
       }
+    } catch (ByssusException e) {
+      throw StoreDamage.asHalt(e);
     } finally {
       spoiled |= !whole;
       node.changed(this);
@@ -341,16 +346,14 @@ public final class Shard implements AutoCloseable {
     return uses.during(store.sizes().unflushedBytes::get);
   }
 
+  /** The checks for damaged files. */
+  public ShardIntegrity integrity() {
+    return new ShardIntegrity(store, uses);
+  }
+
   /** Makes everything applied so far durable. */
   public void flush() {
-    uses.require();
-    try {
-      synchronized (store) {
-        store.flush();
-      }
-    } finally {
-      uses.end();
-    }
+    uses.run(store::flush);
   }
 
   /**
@@ -386,7 +389,7 @@ public final class Shard implements AutoCloseable {
     spoiled = true;
     node.closing(this, store);
     try {
-      if (flush) {
+      if (flush && store.damage().cause().isEmpty()) {
         store.flush();
       }
     } finally {

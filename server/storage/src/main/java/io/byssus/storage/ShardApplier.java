@@ -183,7 +183,7 @@ final class ShardApplier {
       try {
         apply(entries.next());
       } catch (ReplayHaltedException e) {
-        if (e.reason() == HaltReason.STORAGE_FAILED) {
+        if (e.reason() == HaltReason.STORAGE_FAILED || e.reason() == HaltReason.FILE_DAMAGED) {
           // A read failed in the middle of an entry: what is in the batch is of no use.
           throw e;
         }

@@ -1,5 +1,6 @@
 package io.byssus.storage;
 
+import io.byssus.model.ByssusException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,9 +22,15 @@ import org.rocksdb.SstFileReader;
 public record ShardCopy(
     ShardIdentity identity, int incarnation, long nextOffset, int leaderEpoch, long clockMillis) {
 
-  /** Whether a directory holds a database. */
-  public static boolean exists(Path directory) {
-    return Files.exists(directory.resolve("CURRENT"));
+  /** Whether a directory holds a database, or what is left of one. */
+  public static boolean exists(Path directory) throws IOException {
+    if (!Files.isDirectory(directory)) {
+      return false;
+    }
+    try (var files =
+        Files.newDirectoryStream(directory, "{CURRENT,*.sst," + FlushMark.FILE + "}")) {
+      return files.iterator().hasNext();
+    }
   }
 
   /** Reads a directory's identity and position without changing the directory. */
@@ -54,17 +61,20 @@ public record ShardCopy(
 
   /** Checks the checksum of every block of a data file. */
   public static void verifyDataFile(Path file) throws IOException {
+    try {
+      verifyChecksums(file);
+    } catch (RocksDBException e) {
+      throw new IOException(
+          "the replica's file %s is damaged (%s)".formatted(file.getFileName(), e.getMessage()), e);
+    }
+  }
+
+  static void verifyChecksums(Path file) throws RocksDBException {
     // Not the node's options, whose block cache this must not fill.
     try (Options options = new Options();
         SstFileReader reader = new SstFileReader(options)) {
       reader.open(file.toString());
       reader.verifyChecksum();
-    } catch (RocksDBException e) {
-      throw new IOException(
-          ("the replica's file %s is damaged (%s); check the disk, then stop the server, delete the"
-                  + " replica's directory, and start the server")
-              .formatted(file.getFileName(), e.getMessage()),
-          e);
     }
   }
 
@@ -73,7 +83,7 @@ public record ShardCopy(
    * be that log's origin, and moves to its offset 0. The replica serves no reads until it has
    * reached the log's end.
    *
-   * @throws ReplayHaltedException STORAGE_FAILED
+   * @throws ReplayHaltedException STORAGE_FAILED, FILE_DAMAGED
    */
   public static void prepare(
       Path directory, ShardIdentity identity, int incarnation, NodeStorage node) {
@@ -89,6 +99,8 @@ public record ShardCopy(
       }
       batch.write();
       store.flush();
+    } catch (ByssusException e) {
+      throw StoreDamage.asHalt(e);
     }
   }
 }

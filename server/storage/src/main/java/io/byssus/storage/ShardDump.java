@@ -1,8 +1,8 @@
 package io.byssus.storage;
 
+import io.byssus.wal.HaltReason;
+import io.byssus.wal.ReplayHaltedException;
 import java.util.function.LongConsumer;
-import org.rocksdb.RocksDBException;
-import org.rocksdb.Status;
 
 /**
  * Everything that a shard remembers of its records as of one position: the live records, their
@@ -78,11 +78,15 @@ public final class ShardDump implements AutoCloseable {
     return ShardDigest.of(store, view, header, progress);
   }
 
-  /** Whether a read has failed because a file is corrupt, rather than for a passing reason. */
+  /** As {@link ShardIntegrity#verifyAll}, for the shard's present files. */
+  public void verifyFiles(LongConsumer progress) {
+    store.files().verifyAll(progress);
+  }
+
+  /** Whether a failure was caused by a damaged file, rather than by something that can pass. */
   public static boolean isCorruption(RuntimeException failure) {
-    return failure.getCause() instanceof RocksDBException cause
-        && cause.getStatus() != null
-        && cause.getStatus().getCode() == Status.Code.Corruption;
+    return StoreDamage.asHalt(failure) instanceof ReplayHaltedException halt
+        && halt.reason() == HaltReason.FILE_DAMAGED;
   }
 
   @Override

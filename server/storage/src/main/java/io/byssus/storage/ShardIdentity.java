@@ -45,7 +45,7 @@ public record ShardIdentity(String clusterId, String kafkaClusterId, String topi
       }
     } catch (RuntimeException e) {
       store.close();
-      throw e;
+      throw StoreDamage.asHalt(e);
     }
     // The cluster was initialised again before anything was written to it.
     store.close();

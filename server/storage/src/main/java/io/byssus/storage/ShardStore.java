@@ -1,9 +1,11 @@
 package io.byssus.storage;
 
+import io.byssus.runtime.FaultPoint;
 import io.byssus.storage.rowcache.CachedRows;
 import io.byssus.wal.HaltReason;
 import io.byssus.wal.ReplayHaltedException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
@@ -37,6 +39,8 @@ final class ShardStore implements RecordRows.Rows, AutoCloseable {
   private final FlushOptions flushOptions = new FlushOptions().setWaitForFlush(true);
   private final CachedRows cached;
   private final StoreSizes sizes;
+  private final StoreDamage damage;
+  private final StoreFiles files;
   private final AtomicLong removedSinceFlush = new AtomicLong();
   private final AtEndMoment atEnd = new AtEndMoment();
   private volatile RocksDBException flushFailure;
@@ -54,15 +58,23 @@ final class ShardStore implements RecordRows.Rows, AutoCloseable {
 
   ShardStore(Path directory, NodeStorage node, Options options) {
     this.cached = node.rowCache().newRows();
+    this.damage = new StoreDamage(directory);
+    StoreFiles.checkBeforeOpen(directory, damage);
     try {
       this.db = RocksDB.open(options, directory.toString());
-      this.sizes = new StoreSizes(db);
     } catch (RocksDBException e) {
-      throw new ReplayHaltedException(
-          HaltReason.STORAGE_FAILED,
-          "the database in " + directory + " cannot be opened: " + e.getMessage(),
-          e);
+      throw damage.failed("open " + directory, e);
     }
+    this.sizes = new StoreSizes(db, damage);
+    this.files = new StoreFiles(directory, damage, db);
+  }
+
+  StoreDamage damage() {
+    return damage;
+  }
+
+  StoreFiles files() {
+    return files;
   }
 
   /** When the shard was last at the log's end. */
@@ -73,8 +85,9 @@ final class ShardStore implements RecordRows.Rows, AutoCloseable {
   /** Removes the database that a directory holds; it must be closed. */
   static void remove(Path directory) {
     try (Options options = new Options()) {
+      Files.deleteIfExists(directory.resolve(FlushMark.FILE));
       RocksDB.destroyDB(directory.toString(), options);
-    } catch (RocksDBException e) {
+    } catch (IOException | RocksDBException e) {
       throw new ReplayHaltedException(
           HaltReason.STORAGE_FAILED,
           "the database in " + directory + " cannot be removed: " + e.getMessage(),
@@ -150,14 +163,18 @@ final class ShardStore implements RecordRows.Rows, AutoCloseable {
     try {
       return db.get(options, key);
     } catch (RocksDBException e) {
-      throw failed("read", e);
+      if (FaultPoint.IGNORE_DAMAGE.isPlanted()) {
+        return null;
+      }
+      throw damage.readFailed("read", e);
     }
   }
 
   /** Writes a batch, and ends the change of cached rows that it was. */
   void write(WriteBatch batch) {
+    damage.requireNone();
     if (flushFailure != null) {
-      throw failed("flush", flushFailure);
+      throw damage.failed("flush", flushFailure);
     }
     try {
       db.write(writeOptions, batch);
@@ -166,13 +183,15 @@ final class ShardStore implements RecordRows.Rows, AutoCloseable {
       unflushed = true;
       lastWriteNanos = System.nanoTime();
     } catch (RocksDBException e) {
-      throw failed("write", e);
+      throw damage.failed("write", e);
     }
   }
 
   /** Makes everything written so far durable. */
-  void flush() {
+  synchronized void flush() {
+    damage.requireNone();
     try {
+      byte[] header = db.get(readOptions, ShardKeys.HEADER);
       removedSinceFlush.set(0);
       boolean newData = unflushed;
       unflushed = false;
@@ -183,24 +202,29 @@ final class ShardStore implements RecordRows.Rows, AutoCloseable {
       db.flush(flushOptions);
       sizes.changed();
       lastFlushNanos = System.nanoTime();
+      files.flushed(header == null ? ShardHeader.EMPTY : ShardHeader.decode(header));
     } catch (RocksDBException e) {
       flushFailure = e;
-      throw failed("flush", e);
+      throw damage.failed("flush", e);
     }
   }
 
   /** Creates a directory with hard links to the files of the present state. */
   void checkpoint(Path directory) throws IOException {
+    files.checkPresent();
     try (Checkpoint checkpoint = Checkpoint.create(db)) {
       checkpoint.createCheckpoint(directory.toString());
     } catch (RocksDBException e) {
+      if (damage.isDamage(e)) {
+        throw damage.failed("create a checkpoint", e);
+      }
       throw new IOException("the replica's checkpoint failed: " + e.getMessage(), e);
     }
   }
 
-  /** Whether a flush has failed. The store then refuses writes until it is opened again. */
+  /** Whether a flush has failed or a file is damaged. The store then refuses writes. */
   boolean hasFailed() {
-    return flushFailure != null;
+    return flushFailure != null || damage.cause().isPresent();
   }
 
   StoreCompactor compactor() {
@@ -254,11 +278,6 @@ final class ShardStore implements RecordRows.Rows, AutoCloseable {
 
   StoreSizes sizes() {
     return sizes;
-  }
-
-  static ReplayHaltedException failed(String what, RocksDBException e) {
-    return new ReplayHaltedException(
-        HaltReason.STORAGE_FAILED, "the database failed to " + what + ": " + e.getMessage(), e);
   }
 
   @Override
@@ -328,7 +347,7 @@ final class ShardStore implements RecordRows.Rows, AutoCloseable {
         iterator.status();
         return false;
       } catch (RocksDBException e) {
-        throw failed("iterate", e);
+        throw damage.readFailed("iterate", e);
       }
     }
 

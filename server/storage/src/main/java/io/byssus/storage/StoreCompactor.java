@@ -60,7 +60,7 @@ final class StoreCompactor {
     try (WriteOptions withoutLog = new WriteOptions().setDisableWAL(true)) {
       db.put(withoutLog, ShardKeys.IDENTITY, store.get(ShardKeys.IDENTITY));
     } catch (RocksDBException e) {
-      throw ShardStore.failed("write", e);
+      throw store.damage().failed("write", e);
     }
     flush();
   }
@@ -69,7 +69,7 @@ final class StoreCompactor {
     try {
       db.setOptions(options);
     } catch (RocksDBException e) {
-      throw ShardStore.failed("store its options", e);
+      throw store.damage().failed("store its options", e);
     }
   }
 
@@ -95,7 +95,7 @@ final class StoreCompactor {
       db.deleteFilesInRanges(db.getDefaultColumnFamily(), bounds, false);
       store.sizes().changed();
     } catch (RocksDBException e) {
-      throw ShardStore.failed("delete files", e);
+      throw store.damage().failed("delete files", e);
     }
     mergeLevelZero(() -> options.canceled() || large(large).isEmpty());
     large(large).forEach(id -> compactNamespace(id, options));
@@ -146,7 +146,7 @@ final class StoreCompactor {
         store.sizes().changed();
       }
     } catch (RocksDBException e) {
-      throw ShardStore.failed("compact", e);
+      throw store.damage().failed("compact", e);
     }
   }
 
@@ -164,7 +164,7 @@ final class StoreCompactor {
       store.sizes().changed();
     } catch (RocksDBException e) {
       if (!options.canceled()) {
-        throw ShardStore.failed("compact", e);
+        throw store.damage().failed("compact", e);
       }
     }
   }

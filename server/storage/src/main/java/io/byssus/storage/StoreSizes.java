@@ -11,6 +11,8 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SizeApproximationFlag;
 import org.rocksdb.Slice;
+import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteOptions;
 
 /**
  * RocksDB's estimates for one {@link ShardStore}. Reports and the flusher request them several
@@ -21,11 +23,13 @@ final class StoreSizes {
   private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final RocksDB db;
+  private final StoreDamage damage;
   private final AtomicLong changes = new AtomicLong();
   final Property memtableBytes = new Property("rocksdb.cur-size-active-mem-table");
   final Property unflushedBytes = new Property("rocksdb.cur-size-all-mem-tables");
   final Property keys = new Property("rocksdb.estimate-num-keys");
   final Property diskBytes = new Property("rocksdb.total-sst-files-size");
+  private final Property backgroundErrors = new Property("rocksdb.background-errors");
 
   private record Sample(long changes, long nanos, long value) {}
 
@@ -49,8 +53,28 @@ final class StoreSizes {
     }
   }
 
-  StoreSizes(RocksDB db) {
+  StoreSizes(RocksDB db, StoreDamage damage) {
     this.db = db;
+    this.damage = damage;
+  }
+
+  /**
+   * Records damage that a background compaction has found. RocksDB reports it only to the next
+   * write, which an idle shard does not make.
+   */
+  void checkBackgroundWork() {
+    if (backgroundErrors.get() == 0 || damage.cause().isPresent()) {
+      return;
+    }
+    try (WriteOptions options = new WriteOptions().setDisableWAL(true).setNoSlowdown(true);
+        WriteBatch empty = new WriteBatch()) {
+      db.write(options, empty);
+    } catch (RocksDBException e) {
+      // Other failures halt the replica at its next write.
+      if (damage.isDamage(e)) {
+        damage.found(String.valueOf(e.getMessage()));
+      }
+    }
   }
 
   /** Must be called after each write, flush and compaction. */
@@ -94,7 +118,7 @@ final class StoreSizes {
     try {
       return db.getLongProperty(name);
     } catch (RocksDBException e) {
-      throw ShardStore.failed("read " + name, e);
+      throw damage.failed("read " + name, e);
     }
   }
 }

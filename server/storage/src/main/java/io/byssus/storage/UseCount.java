@@ -42,6 +42,16 @@ final class UseCount {
     }
   }
 
+  /** As {@link #during}, without a result. */
+  void run(Runnable action) {
+    require();
+    try {
+      action.run();
+    } finally {
+      end();
+    }
+  }
+
   /** Begins a use for a new reader, which ends it when it is closed. */
   <T> T handOver(Supplier<T> reader) {
     require();

@@ -4,7 +4,15 @@ package io.byssus.clustermap.health;
 public final class HaltAdvice {
   private static final String MANUAL = "see 'Halted replicas' in docs/operations/recover.md";
 
+  /** In the halt reason of a damaged replica, precedes why the control plane leaves it alone. */
+  public static final String NOT_REBUILT = "; it is not rebuilt because ";
+
   private HaltAdvice() {}
+
+  /** Whether a halt reason, or the error of a read, names a damaged file. */
+  public static boolean isDamage(String text) {
+    return text.contains("FILE_DAMAGED: ");
+  }
 
   /**
    * Returns the advice for a halt.
@@ -25,6 +33,11 @@ public final class HaltAdvice {
           "the log no longer has the records that the replica needs: check that the server has the"
               + " control plane's 'store' settings and can read the store, then run 'byssus backup"
               + " verify'; the replica retries by itself";
+      case "FILE_DAMAGED" ->
+          (haltReason.contains(NOT_REBUILT)
+                  ? "keep the replica's directory, and check the server's disk"
+                  : "the replica is rebuilt automatically; check the server's disk")
+              + "; see 'Damaged files' in docs/operations/recover.md";
       default -> MANUAL;
     };
   }

@@ -1,11 +1,13 @@
 package io.byssus.clustermap.replicas;
 
 import io.byssus.clustermap.Backoff;
+import io.byssus.clustermap.health.HaltAdvice;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.Position;
 import io.byssus.proto.internal.v1.ShardView;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -141,12 +143,26 @@ public final class ReplicaSearch {
   /**
    * Whether all replicas, each asked in this round, gave a reason that another round will not mend
    * soon: the log is away, all are older than the read allows, none knows the call, or none knows
-   * the namespace, for which each has waited. A search for one replica has no second round.
+   * the namespace, for which each has waited; or all are damaged. A search for one replica has no
+   * second round.
    */
   public boolean hopeless() {
     return scope == Scope.ONE_SERVING
+        || areAllDamaged()
         || (!triedInRound.isEmpty()
             && triedInRound.stream().allMatch(nodeId -> isLasting(failures.get(nodeId))));
+  }
+
+  private boolean areAllDamaged() {
+    if (scope != Scope.RECORDS) {
+      return false;
+    }
+    Map<String, String> reasons = new HashMap<>(router.haltReasons(shard));
+    failures.forEach((nodeId, failure) -> reasons.putIfAbsent(nodeId, failure.getMessage()));
+    List<Replica> all = router.replicas(shard, Position.NONE);
+    return !all.isEmpty()
+        && all.stream()
+            .allMatch(replica -> HaltAdvice.isDamage(reasons.getOrDefault(replica.nodeId(), "")));
   }
 
   private boolean isLasting(ByssusException failure) {
@@ -164,7 +180,15 @@ public final class ReplicaSearch {
 
   /** Why no replica answered in time. */
   public ByssusException exhausted() {
-    StringBuilder message = new StringBuilder("no replica of shard " + shard + " answered in time");
+    boolean damaged = areAllDamaged();
+    StringBuilder message =
+        new StringBuilder(
+            damaged
+                ? "every replica of shard "
+                    + shard
+                    + " has a damaged file ('byssus admin status' shows whether it is being"
+                    + " rebuilt)"
+                : "no replica of shard " + shard + " answered in time");
     Map<String, ByssusException> reasons = new LinkedHashMap<>(failures);
     router
         .haltReasons(shard)
@@ -172,7 +196,7 @@ public final class ReplicaSearch {
             (nodeId, reason) ->
                 reasons.putIfAbsent(nodeId, new ByssusException(ErrorCode.REPLICA_HALTED, reason)));
     reasons.forEach((nodeId, failure) -> message.append("; ").append(shown(nodeId, failure)));
-    return new ByssusException(code(), message.toString());
+    return new ByssusException(damaged ? ErrorCode.REPLICA_HALTED : code(), message.toString());
   }
 
   public static boolean mayHelpElsewhere(ErrorCode code) {

@@ -96,7 +96,7 @@ final class OriginSurvey {
       return node.getUp() || !node.getDraining();
     }
     return report.getAppliedPosition() == Position.NONE
-        && report.getHaltReason().startsWith("STORAGE_FAILED")
+        && Stream.of("STORAGE_FAILED", "FILE_DAMAGED").anyMatch(report.getHaltReason()::startsWith)
         && !node.getDraining();
   }
 

@@ -9,6 +9,7 @@ import io.byssus.controlplane.access.PolicyService;
 import io.byssus.controlplane.backups.BackupMetrics;
 import io.byssus.controlplane.backups.BackupService;
 import io.byssus.controlplane.backups.BackupTask;
+import io.byssus.controlplane.backups.RebuildSources;
 import io.byssus.controlplane.config.ControlPlaneConfig;
 import io.byssus.controlplane.leader.LeaderTask;
 import io.byssus.controlplane.leader.LeaderTerm;
@@ -28,6 +29,7 @@ import io.byssus.controlplane.namespaces.ReplaceService;
 import io.byssus.controlplane.pools.ComparisonSchedule;
 import io.byssus.controlplane.pools.PoolService;
 import io.byssus.controlplane.pools.PoolTask;
+import io.byssus.controlplane.pools.RepairTask;
 import io.byssus.controlplane.raft.GuardedRaftServices;
 import io.byssus.controlplane.raft.HaltSwitch;
 import io.byssus.controlplane.raft.RaftGroup;
@@ -242,6 +244,7 @@ public final class ControlPlaneNode implements AutoCloseable {
                 new UpgradeTask(term, releases, config.finishUpgradeAfter()),
                 new OidcKeyTask(term),
                 new BackupTask(term, config.backups(), store, kafka, buffer, format, backupMetrics),
+                new RepairTask(term, new RebuildSources(kafka)),
                 new PoolTask(term, comparisons, store.isPresent()));
     node.closeAtStop("leader tasks", leadership).start(tasks);
   }

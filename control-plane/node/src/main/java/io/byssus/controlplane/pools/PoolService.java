@@ -166,12 +166,17 @@ public final class PoolService implements BindableService {
   }
 
   private synchronized RebuildReplicaResponse rebuildReplica(RebuildReplicaRequest request) {
+    LeaderTerm term = leadership.term();
+    int shard = request.getShard();
+    String server = request.getNodeId();
     ControlPlaneState after =
         submit(
-            leadership.term(),
-            PoolCommand.newBuilder().setRebuild(Formats.asOf(Formats.HIGHEST, request)));
-    Operation operation =
-        after.operations().running(ComparisonRules.operation(request)).orElseThrow();
+            term,
+            term.task(RepairTask.class).isDamaged(shard, server)
+                    && term.state().image().format() >= Formats.REPAIRS
+                ? RepairTask.command(shard, server, false)
+                : PoolCommand.newBuilder().setRebuild(Formats.asOf(Formats.HIGHEST, request)));
+    Operation operation = ComparisonRules.runningRebuild(after, shard, server).orElseThrow();
     return RebuildReplicaResponse.newBuilder().setOperation(operation).build();
   }
 

@@ -1,6 +1,7 @@
 package io.byssus.controlplane.pools;
 
 import io.byssus.clustermap.Pools;
+import io.byssus.clustermap.health.HaltAdvice;
 import io.byssus.controlplane.leader.LeaderTerm;
 import io.byssus.controlplane.placement.PoolViews;
 import io.byssus.controlplane.placement.ServerSpace;
@@ -10,6 +11,7 @@ import io.byssus.controlplane.state.PoolReadiness;
 import io.byssus.controlplane.state.StoreOperations;
 import io.byssus.proto.internal.v1.HeartbeatRequest;
 import io.byssus.proto.internal.v1.HeartbeatResponse;
+import io.byssus.proto.internal.v1.ReplicaReport;
 import io.byssus.proto.internal.v1.ShardAssignment;
 import io.byssus.proto.operations.v1.Operation;
 import io.byssus.proto.operations.v1.OperationProgress;
@@ -19,9 +21,13 @@ import java.util.Optional;
 
 /**
  * Runs a {@code rebuild-replica} operation: waits for a snapshot of another replica, has the server
- * set its data aside, waits for the new replica, and compares the shard.
+ * set its data aside, waits for the new replica, and compares the shard. A damaged replica serves
+ * nothing, so its rebuild needs no other replica.
  */
 final class RebuildCheck implements ReplicaCheck {
+  private static final String NO_SNAPSHOT =
+      "waiting for a snapshot of another replica ('byssus admin status' shows errors)";
+
   private final LeaderTerm term;
   private final Operation operation;
   private final boolean hasStore;
@@ -31,6 +37,7 @@ final class RebuildCheck implements ReplicaCheck {
   private boolean comparing;
   private volatile boolean permitted;
   private volatile boolean setAside;
+  private volatile Optional<String> damagedAgain = Optional.empty();
   private volatile String step = "starting";
 
   RebuildCheck(LeaderTerm term, Operation operation, boolean hasStore) {
@@ -51,6 +58,13 @@ final class RebuildCheck implements ReplicaCheck {
           false,
           "server %s no longer holds shard %d; run 'byssus admin compare --shard %2$d'"
               .formatted(server, number),
+          OperationProgress.getDefaultInstance());
+    } else if (damagedAgain.isPresent()) {
+      term.endOperation(
+          operation,
+          false,
+          "the new replica of shard %d on %s has halted: %s"
+              .formatted(number, server, damagedAgain.get()),
           OperationProgress.getDefaultInstance());
     } else if (!setAside) {
       Optional<String> obstacle = obstacle(state, shard, readiness);
@@ -77,6 +91,13 @@ final class RebuildCheck implements ReplicaCheck {
     if (StoreOperations.recovery(state).isPresent()) {
       return Optional.of("waiting for the recovery of the log");
     }
+    if (ComparisonRules.isRepair(operation)) {
+      return state
+          .catalog()
+          .newest(number)
+          .filter(newest -> hasStore && readiness.withholds(number, newest.getServer()))
+          .map(withheld -> NO_SNAPSHOT);
+    }
     if (shard.getReplicasList().stream()
         .noneMatch(other -> readiness.isReady(number, other) && !Pools.isOutvoted(shard, other))) {
       return Optional.of("waiting for another replica of the serving pool to be ready");
@@ -89,8 +110,7 @@ final class RebuildCheck implements ReplicaCheck {
       return Optional.of("waiting for disk space: " + shortage.get());
     }
     return hasStore && ComparisonRules.needsSnapshot(state.catalog(), shard, Map.of(number, server))
-        ? Optional.of(
-            "waiting for a snapshot of another replica ('byssus admin status' shows errors)")
+        ? Optional.of(NO_SNAPSHOT)
         : Optional.empty();
   }
 
@@ -99,9 +119,18 @@ final class RebuildCheck implements ReplicaCheck {
     comparison.exchange(heartbeat, response);
     if (heartbeat.getNodeId().equals(server)) {
       if (heartbeat.getStartedRebuildsOrDefault(number, 0) == operation.getId()) {
+        damagedAgain =
+            heartbeat.getReplicasList().stream()
+                .filter(report -> report.getShard() == number)
+                .map(ReplicaReport::getHaltReason)
+                .filter(HaltAdvice::isDamage)
+                .findAny();
         setAside = true;
       } else if (permitted && !setAside) {
         response.putRebuilds(number, operation.getId());
+        if (ComparisonRules.isAutomatic(operation)) {
+          response.addAutomaticRebuilds(number);
+        }
       }
     }
   }

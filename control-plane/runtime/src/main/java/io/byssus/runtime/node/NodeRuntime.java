@@ -180,10 +180,15 @@ public final class NodeRuntime implements AutoCloseable {
   public ClusterMapWatcher watchMap(Optional<DataDirectory> data, String clusterId)
       throws IOException {
     Optional<Path> file = data.map(directory -> directory.resolve("cluster-map"));
+    // Unlike the caller's record of the id, the cached map has a checksum.
+    String known =
+        clusterId.isEmpty()
+            ? ""
+            : file.flatMap(ClusterMapWatcher::cachedClusterId).orElse(clusterId);
     map =
         closeAtStop(
             "cluster map",
-            ClusterMapWatcher.start(controlPlane, file, clusterId, lifecycle::beginAnew));
+            ClusterMapWatcher.start(controlPlane, file, known, lifecycle::beginAnew));
     closeAtStop("access policy", security.followPolicy(controlPlane, nodeId, data, map::current));
     closeAtStop("members", MemberFollower.follow(map, controlPlane));
     // A replayer runs plug-ins, so a recovery does not accept its copy.

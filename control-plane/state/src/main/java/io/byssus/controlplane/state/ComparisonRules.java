@@ -7,6 +7,7 @@ import io.byssus.proto.admin.v1.CompareReplicasRequest;
 import io.byssus.proto.admin.v1.RebuildReplicaRequest;
 import io.byssus.proto.admin.v1.ShardMismatch;
 import io.byssus.proto.internal.v1.MapChange;
+import io.byssus.proto.internal.v1.RepairCommand;
 import io.byssus.proto.internal.v1.ShardAssignment;
 import io.byssus.proto.internal.v1.ShardMismatches;
 import io.byssus.proto.internal.v1.ShardSnapshot;
@@ -22,6 +23,11 @@ import java.util.Optional;
  * both operations. Pure.
  */
 public final class ComparisonRules {
+  /** The argument of a rebuild that replaces a damaged replica: who has decided it. */
+  private static final String REPAIR = "repair";
+
+  private static final String AUTOMATIC = "automatic";
+
   private ComparisonRules() {}
 
   /** The kind and arguments of the operation that serves a request. */
@@ -42,14 +48,66 @@ public final class ComparisonRules {
         state, OperationKind.COMPARE, operation(request).getArgumentsMap(), nowMs);
   }
 
-  static Changes rebuild(ControlPlaneState state, RebuildReplicaRequest request, long nowMs) {
-    ShardAssignment shard = shard(state, request.getShard());
-    String server = request.getNodeId();
+  /** Damage is not replicated state, so the leader has checked it. */
+  static Changes repair(ControlPlaneState state, RepairCommand command, long nowMs) {
+    heldShard(state, command.getShard(), command.getNodeId());
+    if (runningRebuild(state, command.getShard(), command.getNodeId()).isPresent()) {
+      return Changes.NONE;
+    }
+    Map<String, String> arguments =
+        Map.of(
+            "shard",
+            Integer.toString(command.getShard()),
+            "node",
+            command.getNodeId(),
+            REPAIR,
+            command.getAutomatic() ? AUTOMATIC : "requested");
+    return StoreOperations.start(state, OperationKind.REBUILD_REPLICA, arguments, nowMs);
+  }
+
+  /** Whether a rebuild replaces a damaged replica, rather than one whose data may be wrong. */
+  public static boolean isRepair(Operation rebuild) {
+    return rebuild.containsArguments(REPAIR);
+  }
+
+  /** Whether the leader has started a rebuild by itself. */
+  public static boolean isAutomatic(Operation rebuild) {
+    return rebuild.getArgumentsOrDefault(REPAIR, "").equals(AUTOMATIC);
+  }
+
+  /** The rebuilds of a replica that the state still holds, newest first. */
+  public static List<Operation> rebuilds(ControlPlaneState state, int shard, String server) {
+    return state.operations().newestFirst().stream()
+        .filter(operation -> OperationKind.of(operation) == OperationKind.REBUILD_REPLICA)
+        .filter(operation -> ClusterOperations.number(operation, "shard") == shard)
+        .filter(operation -> operation.getArgumentsOrThrow("node").equals(server))
+        .toList();
+  }
+
+  /** The operation that is rebuilding a replica. */
+  public static Optional<Operation> runningRebuild(
+      ControlPlaneState state, int shard, String server) {
+    return rebuilds(state, shard, server).stream().filter(Operations::runs).findFirst();
+  }
+
+  private static ShardAssignment heldShard(ControlPlaneState state, int number, String server) {
+    ShardAssignment shard = shard(state, number);
     if (!Pools.holders(shard).contains(server)) {
       throw ByssusException.invalid(
           "node_id",
           "must hold shard %d, which is on %s"
               .formatted(shard.getShard(), String.join(", ", Pools.holders(shard))));
+    }
+    return shard;
+  }
+
+  static Changes rebuild(ControlPlaneState state, RebuildReplicaRequest request, long nowMs) {
+    String server = request.getNodeId();
+    ShardAssignment shard = heldShard(state, request.getShard(), server);
+    if (runningRebuild(state, shard.getShard(), server)
+        .filter(each -> isRepair(each))
+        .isPresent()) {
+      return Changes.NONE;
     }
     RequestChecks checks = new RequestChecks();
     checks.require(
@@ -78,12 +136,17 @@ public final class ComparisonRules {
     return Optional.ofNullable(rebuilding(state).get(shard));
   }
 
-  /** By shard, the server whose replica an operation is rebuilding. */
+  /**
+   * By shard, the server whose replica an operation is rebuilding because its data may be wrong. A
+   * damaged replica is not among them: its snapshots passed their checksums when it uploaded them.
+   */
   public static Map<Integer, String> rebuilding(ControlPlaneState state) {
     Map<Integer, String> servers = new HashMap<>();
     for (Operation operation : OperationKind.REBUILD_REPLICA.running(state)) {
-      servers.put(
-          ClusterOperations.number(operation, "shard"), operation.getArgumentsOrThrow("node"));
+      if (!isRepair(operation)) {
+        servers.put(
+            ClusterOperations.number(operation, "shard"), operation.getArgumentsOrThrow("node"));
+      }
     }
     return servers;
   }

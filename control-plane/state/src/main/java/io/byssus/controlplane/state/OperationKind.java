@@ -29,7 +29,7 @@ public enum OperationKind {
   RECOVER_LOG("recover-log", Runner.LEADER),
   /** Compares replicas. Argument: shard, or none for all shards. */
   COMPARE("compare", Runner.LEADER),
-  /** Replaces a replica's data. Arguments: shard, node. */
+  /** Replaces a replica's data. Arguments: shard, node, and for a damaged one, repair. */
   REBUILD_REPLICA("rebuild-replica", Runner.LEADER),
   /** Restores a namespace; see {@link RestoreRules}. */
   RESTORE_NAMESPACE("restore-namespace", Runner.SERVER),

@@ -28,6 +28,7 @@ public final class PoolRules {
       case ADOPT -> Changes.of(adopt(image, command.getAdopt()));
       case COMPARE -> ComparisonRules.compare(state, command.getCompare(), nowMs);
       case REBUILD -> ComparisonRules.rebuild(state, command.getRebuild(), nowMs);
+      case REPAIR -> ComparisonRules.repair(state, command.getRepair(), nowMs);
       case MISMATCHES -> Changes.of(ComparisonRules.record(image, command.getMismatches()));
       case CHANGE_NOT_SET -> throw ByssusException.invalid("change", "must be set");
     };

@@ -53,7 +53,7 @@ public final class TailApplier {
         Files.delete(file);
       }
     } catch (ReplayHaltedException e) {
-      if (e.reason() == HaltReason.STORAGE_FAILED) {
+      if (e.reason() == HaltReason.STORAGE_FAILED || e.reason() == HaltReason.FILE_DAMAGED) {
         throw e;
       }
       throw new ReplayHaltedException(
