@@ -347,6 +347,9 @@ final class ShardStore implements RecordRows.Rows, AutoCloseable {
         iterator.status();
         return false;
       } catch (RocksDBException e) {
+        if (FaultPoint.IGNORE_DAMAGE.isPlanted()) {
+          return false;
+        }
         throw damage.readFailed("iterate", e);
       }
     }

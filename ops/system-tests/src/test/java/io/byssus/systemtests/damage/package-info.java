@@ -1,0 +1,2 @@
+/** Damaged files and full disks on servers. */
+package io.byssus.systemtests.damage;
