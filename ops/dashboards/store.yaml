@@ -3,11 +3,26 @@ groups:
   - name: byssus-store
     rules:
       - alert: ByssusReplicaHalted
-        expr: max by (instance, shard) (byssus_replica_halted) > 0
+        expr: max by (instance, shard) (byssus_replica_halted) > 0 unless max by (instance, shard) (byssus_replica_damaged) > 0
         labels:
           severity: critical
         annotations:
           summary: "The replica of shard {{ $labels.shard }} on {{ $labels.instance }} has halted and needs an operator"
+          description: "For the reason and the remedy, run: byssus admin status"
+      - alert: ByssusFilesDamaged
+        expr: sum by (instance) (increase(byssus_storage_damages_total[1h])) > 0 or sum by (instance) (byssus_storage_damages_total unless byssus_storage_damages_total offset 1h) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has found a damaged file, and has taken its replica out of service"
+          description: "The replica is rebuilt automatically. Check the server's disk; its log output names the file"
+      - alert: ByssusDamagedReplicaNotRebuilt
+        expr: max by (instance, shard) (byssus_replica_damaged) > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The replica of shard {{ $labels.shard }} on {{ $labels.instance }} has a damaged file and is not being rebuilt"
           description: "For the reason and the remedy, run: byssus admin status"
       - alert: ByssusReplicaOld
         expr: max by (instance, shard) (byssus_replica_age_seconds) > 60

@@ -80,6 +80,14 @@ ByssusReplicaHalted:
   minutes: 1
   series:
     byssus_replica_halted{shard="1"}: [0, 1]
+ByssusFilesDamaged:
+  minutes: 5
+  series:
+    byssus_storage_damages_total: [0, 1]
+ByssusDamagedReplicaNotRebuilt:
+  minutes: 6
+  series:
+    byssus_replica_damaged{shard="1"}: [0, 1]
 ByssusReplicaOld:
   minutes: 6
   series:

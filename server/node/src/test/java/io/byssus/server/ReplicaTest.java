@@ -116,6 +116,29 @@ class ReplicaTest {
   }
 
   @Test
+  void aDamagedReplicaServesNothingAndKeepsItsReason() {
+    openShard();
+    applyStart();
+    replica.halted(HaltReason.STORAGE_FAILED, "no space");
+    replica.halted(HaltReason.FILE_DAMAGED, "CURRENT is missing");
+    replica.halted(HaltReason.STORAGE_FAILED, "the shard must be reopened");
+    assertEquals("FILE_DAMAGED: CURRENT is missing", replica.report().getHaltReason());
+    assertTrue(replica.report().getBuilding(), "readers must not use it as a last resort");
+    ByssusException refusal = assertThrows(ByssusException.class, replica::checkWhole);
+    assertEquals(ErrorCode.REPLICA_HALTED, refusal.code());
+    assertTrue(refusal.getMessage().endsWith("CURRENT is missing"), refusal.getMessage());
+  }
+
+  @Test
+  void damageDoesNotHideThatAReplicaHasOutlivedItsLog() {
+    openShard();
+    applyStart();
+    replica.halted(HaltReason.NEXT_OFFSET_GONE, "the log ends at 0");
+    replica.halted(HaltReason.FILE_DAMAGED, "000012.sst is missing");
+    assertTrue(replica.report().getHaltReason().startsWith("NEXT_OFFSET_GONE: "));
+  }
+
+  @Test
   void aHaltedReplicaGoesOnAnsweringAndTellsThoseWhoWait() {
     openShard();
     applyStart();

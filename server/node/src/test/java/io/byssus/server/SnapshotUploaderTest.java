@@ -214,6 +214,9 @@ class SnapshotUploaderTest {
         failure.getMessage().matches("(?s).*(is damaged|Corruption|checksum).*"),
         failure.getMessage());
     assertEquals(before, objects.list());
+    List<String> causes = new ArrayList<>();
+    source.replica.open().integrity().onDamage(causes::add);
+    assertEquals(1, causes.size(), "the replica must halt");
   }
 
   @Test

@@ -58,6 +58,7 @@ public final class Shard implements AutoCloseable {
     this.namespaces = applier.namespaces();
     this.space = new ShardSpace(store, uses, node, this::namespaces);
 
+    store.files().written(applied);
     store.files().flushed(applied);
     node.opened(this, store);
   }
@@ -161,6 +162,7 @@ public final class Shard implements AutoCloseable {
         space.dropped(namespaces, applier.namespaces());
         namespaces = applier.namespaces();
         applied = next;
+        store.files().written(next);
       } while (halt.isEmpty() && rest.hasNext());
       if (node.removing()) {
         applier.removeEndedInStep(System.nanoTime() - beginNanos);

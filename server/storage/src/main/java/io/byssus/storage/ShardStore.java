@@ -191,7 +191,7 @@ final class ShardStore implements RecordRows.Rows, AutoCloseable {
   synchronized void flush() {
     damage.requireNone();
     try {
-      byte[] header = db.get(readOptions, ShardKeys.HEADER);
+      ShardHeader header = files.written();
       removedSinceFlush.set(0);
       boolean newData = unflushed;
       unflushed = false;
@@ -202,7 +202,7 @@ final class ShardStore implements RecordRows.Rows, AutoCloseable {
       db.flush(flushOptions);
       sizes.changed();
       lastFlushNanos = System.nanoTime();
-      files.flushed(header == null ? ShardHeader.EMPTY : ShardHeader.decode(header));
+      files.flushed(header);
     } catch (RocksDBException e) {
       flushFailure = e;
       throw damage.failed("flush", e);

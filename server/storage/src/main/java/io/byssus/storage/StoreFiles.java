@@ -39,6 +39,7 @@ final class StoreFiles {
   /** False for a database in RocksDB's memory environment. */
   private final boolean onDisk;
 
+  private volatile ShardHeader written = ShardHeader.EMPTY;
   private final CRC32C crc = new CRC32C();
   private FlushMark mark = new FlushMark("", 0, 0, 0, -1);
 
@@ -112,6 +113,15 @@ final class StoreFiles {
   private static ReplayHaltedException unreadable(Path directory, IOException e) {
     return new ReplayHaltedException(
         HaltReason.STORAGE_FAILED, "the files in " + directory + " cannot be read: " + e, e);
+  }
+
+  /** Notes a header that the next flush makes durable. */
+  void written(ShardHeader header) {
+    written = header;
+  }
+
+  ShardHeader written() {
+    return written;
   }
 
   /** Updates the {@link FlushMark} after a header has become durable. */
