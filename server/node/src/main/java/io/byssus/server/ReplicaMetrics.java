@@ -4,6 +4,7 @@ import io.byssus.proto.admin.v1.ReplicaState;
 import io.byssus.runtime.Meters;
 import io.byssus.storage.ApplyCounts;
 import io.byssus.storage.NodeStorage;
+import io.byssus.storage.Shard;
 import io.byssus.storage.rowcache.RowCache;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -50,7 +51,7 @@ final class ReplicaMetrics {
     added.gauge(
         "byssus.replica.applied.offset",
         "The offset after the last applied record",
-        replica::nextOffset);
+        () -> replica.shardIfOpen().map(Shard::nextOffset).orElse(0L));
     added.gauge(
         "byssus.replica.end.offset", "The last known end offset of the log", replica::endOffset);
     added.gauge("byssus.replica.lag.records", "The replica's lag, in records", replica::lagRecords);
@@ -70,7 +71,7 @@ final class ReplicaMetrics {
     added.gauge(
         "byssus.replica.dead.letters",
         "Undecodable records waiting to be copied to the dead-letter topic",
-        () -> replica.open().deadLetters());
+        () -> replica.shardIfOpen().map(Shard::deadLetters).orElse(0));
     countApplied(added, replica, "write", ApplyCounts::writes);
     countApplied(added, replica, "duplicate", ApplyCounts::duplicates);
     countApplied(added, replica, "below-floor", ApplyCounts::belowFloor);
@@ -92,7 +93,7 @@ final class ReplicaMetrics {
     meters.counter(
         "byssus.replica.applied",
         "Log records applied, by outcome",
-        () -> value.applyAsLong(replica.open().counts()),
+        () -> replica.shardIfOpen().map(Shard::counts).map(value::applyAsLong).orElse(0L),
         "fate",
         fate);
   }
