@@ -58,8 +58,7 @@ public final class Shard implements AutoCloseable {
     this.namespaces = applier.namespaces();
     this.space = new ShardSpace(store, uses, node, this::namespaces);
 
-    store.files().written(applied);
-    store.files().flushed(applied);
+    store.files().opened(applied);
     node.opened(this, store);
   }
 

@@ -61,7 +61,7 @@ public final class ShardSpace {
   public static Map<Integer, Long> bytes(
       Path directory, NodeStorage node, Collection<Integer> namespaceIds) throws IOException {
     try (RocksDB db = RocksDB.openReadOnly(node.options(), directory.toString())) {
-      return new StoreSizes(db).ofNamespaces(namespaceIds);
+      return new StoreSizes(db, new StoreDamage(directory)).ofNamespaces(namespaceIds);
     } catch (RocksDBException e) {
       throw new IOException(
           "the database in " + directory + " cannot be read: " + e.getMessage(), e);

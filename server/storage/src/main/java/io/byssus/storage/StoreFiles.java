@@ -115,6 +115,12 @@ final class StoreFiles {
         HaltReason.STORAGE_FAILED, "the files in " + directory + " cannot be read: " + e, e);
   }
 
+  /** Marks the MANIFEST that RocksDB has started while opening. */
+  void opened(ShardHeader stored) {
+    written(stored);
+    flushed(stored);
+  }
+
   /** Notes a header that the next flush makes durable. */
   void written(ShardHeader header) {
     written = header;

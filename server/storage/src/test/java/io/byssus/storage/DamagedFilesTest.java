@@ -246,7 +246,7 @@ class DamagedFilesTest {
     copyIntact();
     damageRecords();
     try (Shard shard = open()) {
-      shard.reclaimSpace(NAMESPACE);
+      shard.space().reclaim(NAMESPACE);
       await().atMost(Duration.ofMinutes(1)).until(() -> !reported.isEmpty());
     }
   }
