@@ -1,9 +1,10 @@
 package io.byssus.storage;
 
 import io.byssus.model.ByssusException;
+import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -23,14 +24,15 @@ public record ShardCopy(
     ShardIdentity identity, int incarnation, long nextOffset, int leaderEpoch, long clockMillis) {
 
   /** Whether a directory holds a database, or what is left of one. */
-  public static boolean exists(Path directory) throws IOException {
-    if (!Files.isDirectory(directory)) {
-      return false;
-    }
-    try (var files =
-        Files.newDirectoryStream(directory, "{CURRENT,*.sst," + FlushMark.FILE + "}")) {
-      return files.iterator().hasNext();
-    }
+  public static boolean exists(Path directory) {
+    File[] files =
+        directory
+            .toFile()
+            .listFiles(
+                file ->
+                    List.of("CURRENT", FlushMark.FILE).contains(file.getName())
+                        || isDataFile(file.toPath()));
+    return files != null && files.length > 0;
   }
 
   /** Reads a directory's identity and position without changing the directory. */

@@ -60,8 +60,14 @@ public final class ShardSpace {
   /** As {@link #bytes(Collection)}, for a shard that is not open. Writes nothing. */
   public static Map<Integer, Long> bytes(
       Path directory, NodeStorage node, Collection<Integer> namespaceIds) throws IOException {
+    StoreDamage damage = new StoreDamage(directory);
+    try {
+      StoreFiles.checkBeforeOpen(directory, damage);
+    } catch (ReplayHaltedException e) {
+      throw new IOException(e.getMessage(), e);
+    }
     try (RocksDB db = RocksDB.openReadOnly(node.options(), directory.toString())) {
-      return new StoreSizes(db, new StoreDamage(directory)).ofNamespaces(namespaceIds);
+      return new StoreSizes(db, damage).ofNamespaces(namespaceIds);
     } catch (RocksDBException e) {
       throw new IOException(
           "the database in " + directory + " cannot be read: " + e.getMessage(), e);
