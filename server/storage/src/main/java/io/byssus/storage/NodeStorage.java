@@ -99,6 +99,9 @@ public final class NodeStorage implements AutoCloseable {
   /** When a store that is not written again becomes due. */
   private volatile long nextFlushNanos = System.nanoTime();
 
+  private final StallGuard stalls = new StallGuard();
+  private final ServiceLoop stallChecks =
+      loop("stall-guard", StallGuard.CHECK_INTERVAL, stalls::check).start();
   private final ServiceLoop flusher;
   private final ServiceLoop remover;
   private final SpaceReclaimer reclaimer = new SpaceReclaimer().start();
@@ -185,6 +188,10 @@ public final class NodeStorage implements AutoCloseable {
   /** Whether shards remove what has ended by themselves. */
   boolean removing() {
     return removing;
+  }
+
+  StallGuard stalls() {
+    return stalls;
   }
 
   StorageConfig config() {
@@ -327,6 +334,7 @@ public final class NodeStorage implements AutoCloseable {
     reclaimer.close();
     remover.close();
     flusher.close();
+    stallChecks.close();
     synchronized (this) {
       closed = true;
     }

@@ -39,6 +39,7 @@ final class ShardStore implements RecordRows.Rows, AutoCloseable {
   private final FlushOptions flushOptions = new FlushOptions().setWaitForFlush(true);
   private final CachedRows cached;
   private final StoreSizes sizes;
+  private final StallGuard stalls;
   private final StoreDamage damage;
   private final StoreFiles files;
   private final AtomicLong removedSinceFlush = new AtomicLong();
@@ -58,6 +59,7 @@ final class ShardStore implements RecordRows.Rows, AutoCloseable {
 
   ShardStore(Path directory, NodeStorage node, Options options) {
     this.cached = node.rowCache().newRows();
+    this.stalls = node.stalls();
     this.damage = new StoreDamage(directory);
     StoreFiles.checkBeforeOpen(directory, damage);
     try {
@@ -177,7 +179,7 @@ final class ShardStore implements RecordRows.Rows, AutoCloseable {
       throw damage.failed("flush", flushFailure);
     }
     try {
-      db.write(writeOptions, batch);
+      stalls.run(db, () -> db.write(writeOptions, batch));
       cached.endChange();
       sizes.changed();
       unflushed = true;
@@ -197,9 +199,9 @@ final class ShardStore implements RecordRows.Rows, AutoCloseable {
       unflushed = false;
       Optional<byte[]> moment = atEnd.toSave(newData);
       if (moment.isPresent()) {
-        db.put(writeOptions, ShardKeys.AT_END, moment.get());
+        stalls.run(db, () -> db.put(writeOptions, ShardKeys.AT_END, moment.get()));
       }
-      db.flush(flushOptions);
+      stalls.run(db, () -> db.flush(flushOptions));
       sizes.changed();
       lastFlushNanos = System.nanoTime();
       files.flushed(header);

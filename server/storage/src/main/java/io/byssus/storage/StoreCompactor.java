@@ -1,5 +1,6 @@
 package io.byssus.storage;
 
+import io.byssus.wal.ReplayHaltedException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -11,6 +12,7 @@ import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileMetaData;
+import org.rocksdb.Status;
 import org.rocksdb.WriteOptions;
 
 /**
@@ -56,6 +58,7 @@ final class StoreCompactor {
 
   /** A memtable keeps its size, so this rewrites a row and flushes to get a new one. */
   void resizeMemtable(long bytes) {
+    flush();
     set(MutableColumnFamilyOptions.builder().setWriteBufferSize(bytes).build());
     try (WriteOptions withoutLog = new WriteOptions().setDisableWAL(true)) {
       db.put(withoutLog, ShardKeys.IDENTITY, store.get(ShardKeys.IDENTITY));
@@ -83,6 +86,8 @@ final class StoreCompactor {
     if (large.isEmpty()) {
       return;
     }
+    // Unlike the writes below, a flush cannot block forever; see StallGuard.
+    flush();
     List<byte[]> bounds = new ArrayList<>();
     try (WriteOptions withoutLog = new WriteOptions().setDisableWAL(true)) {
       for (int id : large) {
@@ -146,7 +151,7 @@ final class StoreCompactor {
         store.sizes().changed();
       }
     } catch (RocksDBException e) {
-      throw store.damage().failed("compact", e);
+      throw failed(e);
     }
   }
 
@@ -164,8 +169,15 @@ final class StoreCompactor {
       store.sizes().changed();
     } catch (RocksDBException e) {
       if (!options.canceled()) {
-        throw store.damage().failed("compact", e);
+        throw failed(e);
       }
     }
+  }
+
+  /** RocksDB's Java API has no code and no text for a compaction that exceeds the free space. */
+  private ReplayHaltedException failed(RocksDBException e) {
+    boolean tooLarge = e.getStatus() != null && e.getStatus().getCode() == Status.Code.Undefined;
+    return store.damage().failed(
+        "compact", tooLarge ? new RocksDBException("not enough free space") : e);
   }
 }
