@@ -177,7 +177,8 @@ final class StoreCompactor {
   /** RocksDB's Java API has no code and no text for a compaction that exceeds the free space. */
   private ReplayHaltedException failed(RocksDBException e) {
     boolean tooLarge = e.getStatus() != null && e.getStatus().getCode() == Status.Code.Undefined;
-    return store.damage().failed(
-        "compact", tooLarge ? new RocksDBException("not enough free space") : e);
+    return store
+        .damage()
+        .failed("compact", tooLarge ? new RocksDBException("not enough free space") : e);
   }
 }

@@ -56,6 +56,7 @@ final class ExamplesTest {
           "ops/docs/clients/stubs.md",
           "ops/docs/operations/deploy.md",
           "ops/docs/operations/monitor.md",
+          "ops/docs/operations/disks.md",
           "ops/docs/operations/teams.md",
           "ops/docs/operations/backup.md",
           "ops/docs/operations/recover.md",
