@@ -40,7 +40,7 @@ class Client:
             timeout: The seconds that a call may take with its retries.
             session: Another client's `session`, to read its writes.
             exact_numbers: Whether JSON numbers with a fraction or an exponent are Decimal instead of float.
-            caller_name: The name under which quotas count this client if it has no token, such as its service's name.
+            caller_name: The name under which quotas count this client if it has no token.
         """
         addresses = endpoints.replace(",", " ").split() if isinstance(endpoints, str) else list(endpoints)
         if not addresses or any("/" in each or not each.rpartition(":")[2].isdigit() for each in addresses):
@@ -50,7 +50,7 @@ class Client:
         if not 0 < timeout <= _MAX_TIMEOUT:
             raise ValueError(f"timeout must be above 0 and at most {_MAX_TIMEOUT} seconds, got {timeout}")
         if caller_name is not None and not re.fullmatch(r"[A-Za-z0-9._-]{1,64}", caller_name):
-            raise ValueError(f"caller_name must be 1 to 64 of A-Z, a-z, 0-9, '.', '_' and '-', got {caller_name!r}")
+            raise ValueError(f"caller_name must be 1 to 64 letters, digits or . _ -, got {caller_name!r}")
         self._connection = Connection(addresses, ca_file, token, timeout, caller_name)
         self._session = Session(self._connection, session)
         self._exact_numbers = exact_numbers
