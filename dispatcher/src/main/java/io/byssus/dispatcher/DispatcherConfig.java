@@ -76,7 +76,9 @@ public record DispatcherConfig(
                     + " than this time")
             .orElse(LAG_LIMIT),
         r.integer("most-calls", 1, 1_000_000)
-            .about("the maximum number of concurrent gRPC calls; further calls are refused")
+            .about(
+                "the maximum number of concurrent gRPC calls; further calls are refused, except"
+                    + " that callers with few calls can exceed it by a quarter")
             .orElse(MOST_CALLS),
         NodeConfig.readPool(
             r,

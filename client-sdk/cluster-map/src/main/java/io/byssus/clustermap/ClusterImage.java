@@ -40,9 +40,9 @@ public final class ClusterImage {
    * A bit for each id in use: every read looks here, and the entries of ten thousand namespaces are
    * more than a processor's caches hold. Ids are counted up from 1.
    */
-  private final BitSet namespacesInUse;
+  private final BitSet namespacesInUse = new BitSet();
 
-  private final BitSet namespacesWithQuota;
+  private final BitSet namespacesWithQuota = new BitSet();
 
   private final Map<String, NamespaceEntry> activeByName;
   private final Map<String, NamespaceEntry> deletedByName;
@@ -60,8 +60,6 @@ public final class ClusterImage {
     this.nodes = ImmutableMap.copyOf(nodes);
     this.namespaces = Collections.unmodifiableSortedMap(namespaces);
     this.shards = ImmutableMap.copyOf(shards);
-    this.namespacesInUse = new BitSet();
-    this.namespacesWithQuota = new BitSet();
     this.activeByName = new HashMap<>();
     this.deletedByName = new HashMap<>();
     this.namespacesToDrop = new ArrayList<>();

@@ -1,11 +1,13 @@
 package io.byssus.runtime;
 
+import io.byssus.proto.kv.v1.Criticality;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.grpc.Status;
 import io.grpc.StreamTracer;
 
 /**
@@ -19,12 +21,19 @@ public final class BatchedCalls implements ServerInterceptor {
   private final String unaryMethod;
   private final CallMetrics metrics;
   private final int maxCalls;
+  private final BusyCallers callers;
 
-  BatchedCalls(String batchMethod, String unaryMethod, CallMetrics metrics, int maxCalls) {
+  BatchedCalls(
+      String batchMethod,
+      String unaryMethod,
+      CallMetrics metrics,
+      int maxCalls,
+      BusyCallers callers) {
     this.batchMethod = batchMethod;
     this.unaryMethod = unaryMethod;
     this.metrics = metrics;
     this.maxCalls = maxCalls;
+    this.callers = callers;
   }
 
   /** For the handler of a method that was passed to {@link GrpcListener.Builder#batches}. */
@@ -32,16 +41,47 @@ public final class BatchedCalls implements ServerInterceptor {
     return CURRENT.get();
   }
 
-  /** Counts a call as open until the first {@link StreamTracer#streamClosed} of the result. */
-  public StreamTracer open() {
-    return metrics.begin(unaryMethod);
+  /**
+   * Counts a call as open until the first {@link StreamTracer#streamClosed} of the result.
+   *
+   * @param caller the name under which quotas count the call
+   */
+  public StreamTracer open(String caller) {
+    StreamTracer call = metrics.begin(unaryMethod);
+    int open = metrics.openFinite();
+    if (!callers.counts(open)) {
+      return call;
+    }
+    Criticality criticality = CallCriticality.current();
+    boolean refused =
+        open > CallCriticality.share(criticality, maxCalls) && !callers.spares(caller, criticality);
+    return new BusyCall(call, refused, refused ? () -> {} : callers.add(caller));
   }
 
-  /** Throws OVERLOADED if too many calls are open for the current criticality. */
-  public void checkLimit() {
-    int limit = CallCriticality.share(CallCriticality.current(), maxCalls);
-    if (metrics.openFinite() > limit) {
+  /** Throws OVERLOADED if too many calls were open for this result of {@link #open}. */
+  public void checkLimit(StreamTracer call) {
+    if (call instanceof BusyCall busy && busy.refused) {
+      int limit = CallCriticality.share(CallCriticality.current(), maxCalls);
       throw CallAdmission.overloaded(limit + " calls", CallCriticality.current());
+    }
+  }
+
+  /** A call that was opened while {@link BusyCallers} was counting. */
+  private static final class BusyCall extends StreamTracer {
+    private final StreamTracer call;
+    private final boolean refused;
+    private final Runnable ended;
+
+    BusyCall(StreamTracer call, boolean refused, Runnable ended) {
+      this.call = call;
+      this.refused = refused;
+      this.ended = ended;
+    }
+
+    @Override
+    public void streamClosed(Status status) {
+      ended.run();
+      call.streamClosed(status);
     }
   }
 

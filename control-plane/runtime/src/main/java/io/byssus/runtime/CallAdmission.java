@@ -5,6 +5,7 @@ import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.GrpcErrors;
 import io.byssus.proto.kv.v1.Criticality;
+import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -26,7 +27,8 @@ import java.util.concurrent.ThreadPoolExecutor;
  * sees the mark and answers OVERLOADED at once. A call let in has at most one task in the pool at a
  * time, so the pool's queue is bounded by the calls, those just cancelled included.
  *
- * <p>The nearer the bound, the more critical a call must be to be let in: see {@link #mostCalls}.
+ * <p>The nearer the bound, the more critical a call must be to be let in: see {@link #mostCalls}. A
+ * caller with few open calls is admitted beyond it: see {@link BusyCallers}.
  *
  * <p>Services and methods named as running on the event loop must never block. The health service
  * is one of them and is never refused: being asked how it is must not make a busy process look
@@ -35,6 +37,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 final class CallAdmission implements ServerCallExecutorSupplier, ServerInterceptor, AutoCloseable {
   private static final Metadata.Key<String> REFUSED =
       Metadata.Key.of("byssus-refused", Metadata.ASCII_STRING_MARSHALLER);
+
+  final BusyCallers busyCallers;
 
   private final int mostCalls;
   private final int mostEndlessCalls;
@@ -60,6 +64,7 @@ final class CallAdmission implements ServerCallExecutorSupplier, ServerIntercept
       Set<String> eventLoopMethods,
       Set<String> ownPoolServices,
       Set<String> neverRefused) {
+    this.busyCallers = new BusyCallers(mostCalls);
     this.mostCalls = mostCalls;
     this.mostEndlessCalls = mostEndlessCalls;
     this.metrics = metrics;
@@ -81,8 +86,7 @@ final class CallAdmission implements ServerCallExecutorSupplier, ServerIntercept
     headers.removeAll(REFUSED);
     boolean endless = isEndless(call);
     ThreadPoolExecutor executor = ownPools.getOrDefault(service, pool);
-    if (isFull(executor, endless, mostCalls(endless, CallCriticality.of(headers)))
-        && !neverRefused.contains(service)) {
+    if (isFull(executor, endless, call, headers) && !neverRefused.contains(service)) {
       headers.put(REFUSED, "true");
       return null;
     }
@@ -97,9 +101,11 @@ final class CallAdmission implements ServerCallExecutorSupplier, ServerIntercept
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
     var criticality = CallCriticality.of(headers);
     if (!headers.containsKey(REFUSED)) {
+      ServerCallHandler<Q, R> handler =
+          busyCallers.counts(metrics.openFinite()) && !isEndless(call) ? counted(next) : next;
       return criticality == Criticality.DEFAULT
-          ? next.startCall(call, headers)
-          : Contexts.interceptCall(CallCriticality.in(criticality), call, headers, next);
+          ? handler.startCall(call, headers)
+          : Contexts.interceptCall(CallCriticality.in(criticality), call, headers, handler);
     }
     String limit =
         mostCalls(isEndless(call), criticality)
@@ -107,6 +113,15 @@ final class CallAdmission implements ServerCallExecutorSupplier, ServerIntercept
     var refusal = GrpcErrors.toGrpc(overloaded(limit, criticality));
     call.close(refusal.getStatus(), refusal.getTrailers());
     return new ServerCall.Listener<>() {};
+  }
+
+  private <Q, R> ServerCallHandler<Q, R> counted(ServerCallHandler<Q, R> next) {
+    return (call, headers) -> {
+      Runnable ended = busyCallers.add(BusyCallers.claimedBy(call, headers));
+      // gRPC cancels a call's context when the call ends in any way.
+      Context.current().addListener(context -> ended.run(), Runnable::run);
+      return next.startCall(call, headers);
+    };
   }
 
   static ByssusException overloaded(String limit, Criticality criticality) {
@@ -144,8 +159,16 @@ final class CallAdmission implements ServerCallExecutorSupplier, ServerIntercept
     ownPools.values().forEach(ThreadPoolExecutor::shutdown);
   }
 
-  private boolean isFull(ThreadPoolExecutor executor, boolean endless, int most) {
-    int open = endless ? metrics.openEndless() : metrics.openFinite();
-    return open > most || executor.getQueue().size() >= most;
+  private boolean isFull(
+      ThreadPoolExecutor executor, boolean endless, ServerCall<?, ?> call, Metadata headers) {
+    Criticality criticality = CallCriticality.of(headers);
+    int most = mostCalls(endless, criticality);
+    if (executor.getQueue().size() >= most) {
+      return true;
+    }
+    return endless
+        ? metrics.openEndless() > most
+        : metrics.openFinite() > most
+            && !busyCallers.spares(BusyCallers.claimedBy(call, headers), criticality);
   }
 }

@@ -3,7 +3,6 @@ package io.byssus.runtime;
 import com.google.common.collect.Sets;
 import io.byssus.model.Limits;
 import io.byssus.runtime.config.HostPort;
-import io.byssus.runtime.quotas.CallerName;
 import io.grpc.BindableService;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
@@ -290,8 +289,9 @@ public final class GrpcListener implements AutoCloseable {
             // The last one added is the outermost.
             unaryByBatch.forEach(
                 (batch, unary) ->
-                    any.intercept(new BatchedCalls(batch, unary, metrics, mostCalls)));
-            any.intercept(resting).intercept(new ErrorInterceptor()).intercept(new CallerName());
+                    any.intercept(
+                        new BatchedCalls(batch, unary, metrics, mostCalls, admission.busyCallers)));
+            any.intercept(resting).intercept(new ErrorInterceptor());
             guard.ifPresent(any::intercept);
             any.intercept(admission).intercept(new RequestIdInterceptor());
             services.forEach(service -> any.addService(MalformedRequests.asNull(service)));

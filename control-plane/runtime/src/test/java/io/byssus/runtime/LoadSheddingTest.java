@@ -23,8 +23,10 @@ import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -83,6 +85,25 @@ class LoadSheddingTest {
     service.gate("gated").open();
     Awaitility.await().until(() -> listener.openCalls() == 0);
     CallCriticality.in(Criticality.SHEDDABLE).run(() -> kv().get(get("ok")));
+  }
+
+  @Test
+  void aCallerWithFewCallsIsAdmittedWhileAnotherHoldsTheLimit() throws Exception {
+    hold(19, Criticality.DEFAULT);
+    refused(Criticality.DEFAULT);
+    var headers = new Metadata();
+    headers.put(CallHeaders.CALLER_NAME, "modest");
+    var named = MetadataUtils.newAttachHeadersInterceptor(headers);
+    var modest = KvServiceGrpc.newFutureStub(channel).withInterceptors(named);
+    var admitted = List.of(modest.get(get("gated")), modest.get(get("gated")));
+    Awaitility.await().until(() -> listener.openCalls() == 21);
+    var third = KvServiceGrpc.newBlockingStub(channel).withInterceptors(named);
+    assertThrows(StatusRuntimeException.class, () -> third.get(get("ok")));
+
+    service.gate("gated").open();
+    for (var call : admitted) {
+      call.get(1, TimeUnit.MINUTES);
+    }
   }
 
   @Test

@@ -16,6 +16,7 @@ import io.byssus.runtime.BatchedCalls;
 import io.byssus.runtime.CallCriticality;
 import io.byssus.runtime.InternalFaults;
 import io.byssus.runtime.RequestId;
+import io.byssus.runtime.access.CallerName;
 import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.StreamTracer;
@@ -81,6 +82,7 @@ public final class GetBatchCall {
   /** Starts all reads. Must be called by the call's handler. */
   public void start(GetBatchRequest batch, CallDeadline deadline) {
     unsent = batch.getReadsCount();
+    String callerName = CallerName.current();
     List<StreamTracer> opened = new ArrayList<>();
     caller.setOnReadyHandler(this::scheduleSend);
     caller.setOnCancelHandler(() -> end(opened));
@@ -88,14 +90,14 @@ public final class GetBatchCall {
     caller.setOnCloseHandler(() -> end(opened));
     for (GetBatchRequest.Read read : batch.getReadsList()) {
       Result.Builder result = Result.newBuilder().setIndex(opened.size());
-      StreamTracer call = calls.open();
+      StreamTracer call = calls.open(callerName);
       opened.add(call);
       String id =
           CallHeaders.isRequestId(read.getRequestId())
               ? read.getRequestId()
               : RequestId.current().orElse("");
       var unused =
-          RequestId.call(id, () -> get(read.getGet(), deadline))
+          RequestId.call(id, () -> get(read.getGet(), deadline, call))
               .thenApply(this::reserve)
               .whenComplete(
                   (response, failure) -> {
@@ -108,9 +110,10 @@ public final class GetBatchCall {
     }
   }
 
-  private CompletableFuture<GetResponse> get(GetRequest request, CallDeadline deadline) {
+  private CompletableFuture<GetResponse> get(
+      GetRequest request, CallDeadline deadline, StreamTracer call) {
     try {
-      calls.checkLimit();
+      calls.checkLimit(call);
       ReadChecks.check(request);
       return CallCriticality.in(request.getOptions().getCriticality())
           .call(() -> reads.get(request, deadline));

@@ -7,7 +7,7 @@ import io.byssus.clustermap.reads.CallDeadline;
 import io.byssus.clustermap.reads.ScanRelay;
 import io.byssus.dispatcher.calls.NamespaceResolver;
 import io.byssus.proto.internal.v1.NamespaceEntry;
-import io.byssus.runtime.quotas.CallerName;
+import io.byssus.runtime.access.CallerName;
 import io.byssus.runtime.quotas.QuotaGate;
 import io.grpc.Context;
 import java.util.concurrent.CompletableFuture;

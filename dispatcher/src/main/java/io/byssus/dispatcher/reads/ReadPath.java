@@ -40,7 +40,7 @@ import io.byssus.proto.kv.v1.ScanShardResponse;
 import io.byssus.proto.log.v1.WriterStamp;
 import io.byssus.runtime.CallCriticality;
 import io.byssus.runtime.Rpcs;
-import io.byssus.runtime.quotas.CallerName;
+import io.byssus.runtime.access.CallerName;
 import io.byssus.runtime.quotas.QuotaGate;
 import io.byssus.runtime.quotas.RequestCounter;
 import io.grpc.Context;

@@ -5,7 +5,7 @@ import io.byssus.dispatcher.calls.NamespaceResolver;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.internal.v1.NamespaceEntry;
-import io.byssus.runtime.quotas.CallerName;
+import io.byssus.runtime.access.CallerName;
 import io.grpc.Context;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -9,7 +9,7 @@ import io.byssus.model.ErrorCode;
 import io.byssus.proto.admin.v1.NamespaceState;
 import io.byssus.proto.internal.v1.NamespaceEntry;
 import io.byssus.runtime.PaidCalls;
-import io.byssus.runtime.quotas.CallerName;
+import io.byssus.runtime.access.CallerName;
 import io.byssus.runtime.quotas.QuotaGate;
 import io.byssus.runtime.quotas.RequestCounter;
 import io.grpc.Context;

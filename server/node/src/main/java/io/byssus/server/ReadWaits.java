@@ -3,7 +3,7 @@ package io.byssus.server;
 import io.byssus.clustermap.Threads;
 import io.byssus.model.ByssusException;
 import io.byssus.runtime.PaidCalls;
-import io.byssus.runtime.quotas.CallerName;
+import io.byssus.runtime.access.CallerName;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import java.time.Duration;

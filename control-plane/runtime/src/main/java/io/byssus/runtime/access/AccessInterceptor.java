@@ -60,7 +60,7 @@ final class AccessInterceptor implements ServerInterceptor {
               Authenticator.refused(
                   "this call requires TLS, and this process has no 'security' setting; see"
                       + " 'byssus certs create'"))
-          : next.startCall(call, headers);
+          : CallerName.startCall(call, headers, next);
     }
     CallCheck check = new CallCheck(port.get(), rule, Credentials.of(call, headers));
     Caller caller;
@@ -77,7 +77,9 @@ final class AccessInterceptor implements ServerInterceptor {
     caller.readForwardedFor(headers);
     GuardedCall<Q, R> guarded = new GuardedCall<>(call, rule, check, openStreams);
     Context context = Context.current().withValue(Caller.CONTEXT, caller);
-    return guarded.guard(Contexts.interceptCall(context, guarded, headers, next));
+    return guarded.guard(
+        Contexts.interceptCall(
+            context, guarded, headers, (same, sent) -> CallerName.startCall(same, sent, next)));
   }
 
   static <Q> ServerCall.Listener<Q> refuse(ServerCall<Q, ?> call, ByssusException reason) {

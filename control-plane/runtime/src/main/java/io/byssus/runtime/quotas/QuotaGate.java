@@ -113,7 +113,7 @@ public final class QuotaGate {
    * Completes when a call may go on, at once if it needs no quota; fails with OVERLOADED if it
    * would wait too long.
    *
-   * @param caller from {@link CallerName}
+   * @param caller from {@code CallerName}
    * @param units what it costs at least
    * @param listensNanos for how long the caller waits for the answer: it spends at most half of
    *     that in the queues

@@ -21,6 +21,7 @@ import io.byssus.proto.internal.v1.NamespaceEntry;
 import io.byssus.proto.internal.v1.Node;
 import io.byssus.proto.internal.v1.QuotaShare;
 import io.byssus.proto.log.v1.NamespaceRules;
+import io.byssus.runtime.access.CallerName;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.SplittableRandom;

@@ -5,7 +5,7 @@ import io.byssus.clustermap.ClusterImage;
 import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.proto.internal.v1.ClusterMap;
 import io.byssus.proto.internal.v1.NamespaceEntry;
-import io.byssus.runtime.quotas.CallerName;
+import io.byssus.runtime.access.CallerName;
 import io.byssus.runtime.quotas.QuotaGate;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;

@@ -149,7 +149,8 @@ final class CallerQuotaTest {
           "callers: limit=%d admitted=%.0f greedy-refused=%d modest-admitted=%d%n",
           LIMIT, rate, greedy.failures.size(), modest.admitted.get());
       assertEquals(LIMIT, rate, LIMIT * 0.2);
-      assertTrue(greedy.failures.element().getDescription().contains("caller 'greedy'"));
+      assertTrue(
+          greedy.failures.stream().anyMatch(each -> each.toString().contains("caller 'greedy'")));
     }
     List<CallerRates> callers = callersOf("shared");
     assertEquals("greedy", callers.get(0).caller());

@@ -1,25 +1,23 @@
-package io.byssus.runtime.quotas;
+package io.byssus.runtime.access;
 
 import io.byssus.model.ByssusException;
 import io.byssus.model.CallHeaders;
 import io.byssus.model.CallerNames;
-import io.byssus.model.GrpcErrors;
-import io.byssus.runtime.access.Caller;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
-import io.grpc.ServerInterceptor;
 import java.util.Optional;
 
 /**
  * Determines the caller that quotas charge for a call: the authenticated principal, otherwise the
- * name in the call's header, otherwise {@link CallerNames#ANONYMOUS}. Must run after
- * authentication.
+ * name in the call's header, otherwise {@link CallerNames#ANONYMOUS}.
  */
-public final class CallerName implements ServerInterceptor {
+public final class CallerName {
   private static final Context.Key<String> NAME = Context.key("byssus-caller-name");
+
+  private CallerName() {}
 
   /** The caller of the current call. */
   public static String current() {
@@ -33,8 +31,8 @@ public final class CallerName implements ServerInterceptor {
     return name.equals(CallerNames.ANONYMOUS) ? other : other.withValue(NAME, name);
   }
 
-  @Override
-  public <Q, R> ServerCall.Listener<Q> interceptCall(
+  /** Starts a call, after its authentication, with the name that it has sent. */
+  static <Q, R> ServerCall.Listener<Q> startCall(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
     String name = headers.get(CallHeaders.CALLER_NAME);
     if (name == null || !Caller.current().identity().isAnonymous()) {
@@ -42,10 +40,8 @@ public final class CallerName implements ServerInterceptor {
     }
     Optional<String> problem = CallerNames.problem(name);
     if (problem.isPresent()) {
-      var error =
-          GrpcErrors.toGrpc(ByssusException.invalid(CallHeaders.CALLER_NAME.name(), problem.get()));
-      call.close(error.getStatus(), error.getTrailers());
-      return new ServerCall.Listener<>() {};
+      return AccessInterceptor.refuse(
+          call, ByssusException.invalid(CallHeaders.CALLER_NAME.name(), problem.get()));
     }
     return Contexts.interceptCall(Context.current().withValue(NAME, name), call, headers, next);
   }
