@@ -47,9 +47,13 @@ class LoadSheddingTest {
 
   @BeforeEach
   void start() throws IOException {
+    listen(1);
+  }
+
+  private void listen(int threads) throws IOException {
     listener =
         GrpcListener.on(new HostPort("127.0.0.1", 0), new Readiness(), registry)
-            .threads(1)
+            .threads(threads)
             .mostCalls(MOST_CALLS)
             .mostEndlessCalls(2 * MOST_CALLS)
             .service(service)
@@ -89,14 +93,18 @@ class LoadSheddingTest {
 
   @Test
   void aCallerWithFewCallsIsAdmittedWhileAnotherHoldsTheLimit() throws Exception {
+    // A call is counted by caller when it starts, so none may wait for a thread.
+    stop();
+    listen(2 * MOST_CALLS);
     hold(19, Criticality.DEFAULT);
+    Awaitility.await().until(() -> service.gate("gated").waiting() == 19);
     refused(Criticality.DEFAULT);
     var headers = new Metadata();
     headers.put(CallHeaders.CALLER_NAME, "modest");
     var named = MetadataUtils.newAttachHeadersInterceptor(headers);
     var modest = KvServiceGrpc.newFutureStub(channel).withInterceptors(named);
     var admitted = List.of(modest.get(get("gated")), modest.get(get("gated")));
-    Awaitility.await().until(() -> listener.openCalls() == 21);
+    Awaitility.await().until(() -> service.gate("gated").waiting() == 21);
     var third = KvServiceGrpc.newBlockingStub(channel).withInterceptors(named);
     assertThrows(StatusRuntimeException.class, () -> third.get(get("ok")));
 
