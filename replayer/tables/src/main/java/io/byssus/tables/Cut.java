@@ -16,7 +16,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
  *
  * @param offsets by topic, the first offset after the commit in each partition. A table is absent
  *     while its topic lacks changes or has later ones.
- * @param stale by topic, the columns that are excepted
+ * @param stale by topic, the columns that are excepted; all of them only for a table that cannot be
+ *     captured
  */
 public record Cut(Map<String, List<Long>> offsets, Map<String, StaleColumns> stale) {
   /**
@@ -39,6 +40,11 @@ public record Cut(Map<String, List<Long>> offsets, Map<String, StaleColumns> sta
   /** Whether the columns that a reader uses equal the commit. */
   public boolean covers(String topic, ColumnUse use) {
     return offsets.containsKey(topic) && !stale.getOrDefault(topic, StaleColumns.NONE).holds(use);
+  }
+
+  /** Whether a table is absent because it cannot be captured. */
+  public boolean isUncapturable(String topic) {
+    return stale.getOrDefault(topic, StaleColumns.NONE).all();
   }
 
   /** Returns a request for a source's topic of probes, or for a view's topic of marks. */

@@ -2,6 +2,7 @@ package io.byssus.changes.binlog;
 
 import io.byssus.changes.columns.ExactValues;
 import io.byssus.changes.database.RowFormat;
+import io.byssus.tables.mysql.MySqlType;
 import io.debezium.config.CommonConnectorConfig;
 import io.debezium.connector.binlog.BinlogConnectorConfig;
 import io.debezium.connector.common.CdcSourceTaskContext;
@@ -142,6 +143,16 @@ final class ExactSchema extends MariaDbDatabaseSchema {
   /** Why the rows of a known table cannot be converted. */
   Optional<RuntimeException> failure(TableId id) {
     return Optional.ofNullable(failures.get(id));
+  }
+
+  /** Whether a known table has a column for which capture leaves it out, and empties its topic. */
+  boolean hasUnusableColumn(TableId id) {
+    Table table = tableFor(id);
+    return table != null
+        && (!hidingProblems.apply(table).isEmpty()
+            || captured(config, table).stream()
+                .anyMatch(
+                    name -> MySqlType.named(table.columnWithName(name).typeName()).isEmpty()));
   }
 
   @Override

@@ -271,8 +271,10 @@ final class TableTracker {
                 statement,
                 known(id),
                 later.flatMap(all -> reading.definition.map(now -> new Ahead(now, all))));
+        // A new task does not know that its predecessor has emptied the topic.
         boolean keepsRows =
             !hidesCascades
+                && !schema.hasUnusableColumn(id)
                 && previous.containsKey(id)
                 && ColumnChange.ENGINES.contains(previous.get(id).engine());
         if (keepsRows && change.keepsValues(schema.columnFilter(id))) {

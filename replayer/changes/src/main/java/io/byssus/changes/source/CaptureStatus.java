@@ -240,6 +240,12 @@ final class CaptureStatus {
     return leftOut.containsKey(table);
   }
 
+  /** Whether a table is left out, unless it is withheld: those count as empty on purpose. */
+  boolean isUncapturable(TableName table) {
+    String why = leftOut.get(table);
+    return why != null && !why.contains(DefinitionHealth.WITHHELD);
+  }
+
   /** Some rows of a table cannot be captured. */
   void incomplete(TableName table, String why) {
     incomplete.put(table, why);

@@ -197,7 +197,7 @@ public final class ChangeSourceTask extends SourceTask {
         new ProbeResponder(
             changes, due, status, topics::requestsEnd, requests::position, System::nanoTime);
     freshness = new SelfProbes(changes, due, status, topics, clock::millis);
-    cuts = new CutPlanner(changes, topics, due::stale, System::nanoTime);
+    cuts = new CutPlanner(changes, topics, due::stale, status::isUncapturable, System::nanoTime);
   }
 
   private void abandonPosition(String obstacle) {

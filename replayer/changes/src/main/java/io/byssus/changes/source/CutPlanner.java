@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.connect.source.SourceRecord;
@@ -38,6 +39,7 @@ final class CutPlanner {
   private final ChangeStream stream;
   private final TableTopics topics;
   private final Function<TableName, StaleColumns> stale;
+  private final Predicate<TableName> uncapturable;
   private final LongSupplier nanos;
   private final Set<String> requested = new HashSet<>();
   private final Map<String, Tracked> tracked = new HashMap<>();
@@ -93,15 +95,22 @@ final class CutPlanner {
     }
   }
 
-  /** {@code stale} returns what a topic lacks until a snapshot has ended. */
+  /**
+   * Creates the planner of one stream.
+   *
+   * @param stale returns what a topic lacks until a snapshot has ended
+   * @param uncapturable whether a table exists, but its topic was emptied
+   */
   CutPlanner(
       ChangeStream stream,
       TableTopics topics,
       Function<TableName, StaleColumns> stale,
+      Predicate<TableName> uncapturable,
       LongSupplier nanos) {
     this.stream = stream;
     this.topics = topics;
-    this.stale = stale;
+    this.stale = table -> uncapturable.test(table) ? StaleColumns.ALL : stale.apply(table);
+    this.uncapturable = uncapturable;
     this.nanos = nanos;
   }
 
@@ -131,10 +140,12 @@ final class CutPlanner {
 
   private Cut cut() {
     Map<String, Tracked> listed = Maps.filterValues(tracked, one -> !one.stale.all());
+    Map<String, Tracked> explained =
+        Maps.filterValues(tracked, one -> !one.stale.all() || uncapturable.test(one.table));
     return new Cut(
         Maps.transformValues(listed, Tracked::offsets),
         Maps.filterValues(
-            Maps.transformValues(listed, one -> one.stale),
+            Maps.transformValues(explained, one -> one.stale),
             columns -> !columns.equals(StaleColumns.NONE)));
   }
 

@@ -19,6 +19,8 @@ final class CutSums {
   /** The sum of the first table at the last such cut; negative before the first. */
   int first = -1;
 
+  private boolean held;
+
   CutSums(Mirrors mirrors, String... tables) throws Exception {
     this.mirrors = mirrors;
     this.tables = tables;
@@ -36,7 +38,19 @@ final class CutSums {
         });
   }
 
+  /** Polls until a new cut names the second table as one that cannot be captured. */
+  void awaitHold() throws Exception {
+    held = false;
+    mirrors.untilEquals(
+        true,
+        () -> {
+          mirrors.capture.requestCuts(tables);
+          return held;
+        });
+  }
+
   private void check(Cut cut) {
+    held = cut.isUncapturable(topics.get(1));
     if (topics.stream().allMatch(topic -> cut.covers(topic, USE))) {
       first = sum(0, cut);
       assertEquals(-first, sum(1, cut), "the cut is at no commit");

@@ -207,7 +207,26 @@ class PostgresSchemaTest {
       Threads.start("transfers", racing);
       sums.await(last);
       racing.get();
+      dropKey(mirrors, sums);
     }
+  }
+
+  /** The topic of b is empty while b has no key, although its row exists. */
+  private static void dropKey(Mirrors mirrors, CutSums sums) throws Exception {
+    String drop = "ALTER TABLE cuts.b DROP id";
+    server.execute(drop);
+    sums.awaitHold();
+    mirrors.capture.stopTask();
+    sums.awaitHold();
+    mirrors.capture.stopTask();
+    server.execute(
+        "ALTER TABLE cuts.b ADD id serial PRIMARY KEY; UPDATE cuts.a SET n = 1; UPDATE cuts.b SET n"
+            + " = -1");
+    sums.await(1);
+    server.execute(drop);
+    sums.awaitHold();
+    server.execute("DROP TABLE cuts.b; UPDATE cuts.a SET n = 0");
+    sums.await(0);
   }
 
   /** Replaces the table b in one transaction, and after capture has found it to be absent. */

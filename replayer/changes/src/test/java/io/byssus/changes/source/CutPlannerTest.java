@@ -1,6 +1,7 @@
 package io.byssus.changes.source;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.changes.database.CopyRequest;
 import io.byssus.changes.database.LogEnd;
@@ -24,6 +25,7 @@ final class CutPlannerTest {
 
   private boolean atEnd = true;
   private boolean skipping;
+  private boolean uncapturable;
   private StaleColumns ahead = StaleColumns.NONE;
   private long missing;
   private long nanos;
@@ -32,6 +34,7 @@ final class CutPlannerTest {
           new FixedStream(),
           new ModelTopics(TABLE, () -> 7),
           table -> StaleColumns.NONE,
+          table -> uncapturable,
           () -> nanos);
 
   private Optional<Cut> nextCut(Runnable poll) {
@@ -57,6 +60,22 @@ final class CutPlannerTest {
               planner.committed(0);
               skipping = false;
               planner.noticed(TABLE);
+            }));
+    assertEquals(USABLE, nextCut(() -> planner.committed(0)));
+  }
+
+  @Test
+  void aTableThatCannotBeCapturedIsOmittedAndNamed() {
+    Cut held = nextCut(() -> uncapturable = true).orElseThrow();
+    assertEquals(Map.of(), held.offsets());
+    assertTrue(Cut.fromJson(held.toJson()).isUncapturable("rows"));
+    assertEquals(
+        OMITTED,
+        nextCut(
+            () -> {
+              planner.committed(0);
+              planner.changed();
+              uncapturable = false;
             }));
     assertEquals(USABLE, nextCut(() -> planner.committed(0)));
   }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.byssus.mariadb.DatabaseServer;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.tables.ChangeSourceSpec;
+import io.byssus.tables.ColumnUse;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.TableName;
 import io.byssus.tables.mysql.DatabaseConnection.Engine;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -30,6 +32,11 @@ class HiddenColumnsTest {
   private static final String ADA = "{\"id\":1,\"name\":\"Ada\",\"hash\":\"***\"";
 
   private final List<Capture.Written> records = new ArrayList<>();
+
+  /** The number of users at each cut that has their names, without repetitions. */
+  private final List<Integer> counts = new ArrayList<>();
+
+  private boolean held;
   private DatabaseServer server;
   private String database;
   private ChangeSourceSpec spec;
@@ -93,6 +100,7 @@ class HiddenColumnsTest {
     execute("ALTER TABLE users RENAME COLUMN hash TO digest", "UPDATE users SET name = 'Bea'");
     await(List.of("users"), this::withheld);
     await(Map.of(), () -> mirror("users"));
+    awaitCuts(true, () -> counts.contains(0));
     assertTrue(capture.parts().get(1).getError().contains("add renamed.users.digest to 'mask"));
     assertTrue(warnings().contains(CaptureStatus.NO_TABLES), warnings());
     capture.request(SnapshotRequest.ofWatermark(new TableName(database, "users"), "verifying"));
@@ -176,6 +184,7 @@ class HiddenColumnsTest {
   void rowsWhoseColumnCouldNotBeHiddenStayUnpublishedAfterTheCorrection(Engine engine)
       throws Exception {
     start(engine, "corrected");
+    awaitCuts(List.of(1), () -> counts);
     execute("ALTER TABLE users DROP PRIMARY KEY, ADD PRIMARY KEY (passport(9))");
     await(Map.of(), () -> mirror("users"));
     try (TableRows verification = Capture.rows(spec)) {
@@ -191,8 +200,50 @@ class HiddenColumnsTest {
     await(Map.of(), () -> mirror("users"));
     stopAfterTheLastStatement("second");
     execute("UPDATE users SET name = 'Ada'", "ALTER TABLE users MODIFY hash TEXT");
-    await(Map.of("1", ADA + "}"), () -> mirror("users"));
+    // The snapshot then takes several polls.
+    capture.chunkRows(1);
+    for (int id = 2; id <= 9; id++) {
+      execute("INSERT INTO users (id, passport) VALUES (" + id + ", '')");
+    }
+    awaitCuts(List.of(1, 9), () -> counts);
+    assertEquals(ADA + "}", mirror("users").get("1"));
     assertFalse(records.toString().contains("4111111111111111"), records::toString);
+
+    for (String next : List.of("ALTER TABLE users ADD PRIMARY KEY (id)", "DROP TABLE users")) {
+      execute("ALTER TABLE users DROP PRIMARY KEY", "DELETE FROM users ORDER BY id DESC LIMIT 1");
+      awaitCuts(true, () -> held);
+      capture.stopTask();
+      held = false;
+      awaitCuts(true, () -> held);
+      execute(next);
+      awaitCuts(next.startsWith("DROP") ? List.of(1, 9, 8, 0) : List.of(1, 9, 8), () -> counts);
+    }
+  }
+
+  private <T> void awaitCuts(T expected, Callable<T> actual) throws Exception {
+    var users = new TableName(database, "users");
+    String topic = capture.requestCuts(users.toString()).get(0);
+    capture.onCut =
+        cut -> {
+          held = cut.isUncapturable(topic);
+          if (cut.covers(topic, new ColumnUse(Set.of("name"), false))) {
+            List<Long> ends = cut.offsets().get(topic);
+            int count =
+                Mirror.of(
+                        users,
+                        records.stream().filter(r -> r.offset() < ends.get(r.partition())).toList())
+                    .size();
+            if (counts.isEmpty() || counts.get(counts.size() - 1) != count) {
+              counts.add(count);
+            }
+          }
+        };
+    await(
+        expected,
+        () -> {
+          capture.requestCuts(users.toString());
+          return actual.call();
+        });
   }
 
   private void stopAfterTheLastStatement(String marker) throws Exception {

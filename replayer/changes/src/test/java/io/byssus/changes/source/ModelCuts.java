@@ -43,6 +43,7 @@ final class ModelCuts {
                         && !(beginning && omitted.contains(CopyRule.UNSETTLED_AT_COMMIT))
                     ? due.stale(table)
                     : StaleColumns.NONE,
+            table -> false,
             () -> 0);
   }
 

@@ -45,6 +45,9 @@ final class AlignedInputs {
   /** The topics that the source's last cut does not cover. */
   private List<String> stale = List.of();
 
+  /** Those of them whose tables cannot be captured. */
+  private List<String> uncapturable = List.of();
+
   AlignedInputs(List<CutInput> inputs) {
     for (CutInput input : inputs) {
       if (input.isDerived()) {
@@ -95,6 +98,7 @@ final class AlignedInputs {
     Cut cut = Cut.fromJson(record.value());
     Map<String, ColumnUse> roots = roots();
     stale = roots.keySet().stream().filter(topic -> !cut.covers(topic, roots.get(topic))).toList();
+    uncapturable = stale.stream().filter(cut::isUncapturable).toList();
     var own = new Cut(Maps.filterKeys(cut.offsets(), roots::containsKey));
     if (!stale.isEmpty() || (!cuts.isEmpty() && cuts.lastEntry().getValue().equals(own))) {
       return false;
@@ -235,18 +239,23 @@ final class AlignedInputs {
           lagging.get().input.from(), "it is down, behind, or waiting for its own inputs");
     }
     ChangeTopics topics = source.orElseThrow();
-    String tables =
-        stale.stream()
-            .flatMap(topic -> topics.table(topic).stream())
-            .map(TableName::toString)
-            .sorted()
-            .collect(Collectors.joining(", "));
-    return CutQueue.waitingFor(
-        TableInput.parse(topics.source()),
-        stale.isEmpty()
-            ? "it is down, behind, or within a large transaction"
-            : "it is reading rows of "
-                + tables
-                + " for a first load, a migration, a cascade or updates with TOASTed values");
+    String reason = "it is down, behind, or within a large transaction";
+    if (!uncapturable.isEmpty()) {
+      reason = "it cannot capture the table " + tables(topics, uncapturable);
+    } else if (!stale.isEmpty()) {
+      reason =
+          "it is reading rows of "
+              + tables(topics, stale)
+              + " for a first load, a migration, a cascade or updates with TOASTed values";
+    }
+    return CutQueue.waitingFor(TableInput.parse(topics.source()), reason);
+  }
+
+  private static String tables(ChangeTopics source, List<String> topics) {
+    return topics.stream()
+        .flatMap(topic -> source.table(topic).stream())
+        .map(TableName::toString)
+        .sorted()
+        .collect(Collectors.joining(", "));
   }
 }

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.Cut;
+import io.byssus.tables.StaleColumns;
 import io.byssus.tables.TableInput;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,6 +103,18 @@ final class CutQueueTest {
     assertEquals(List.of(), requests(reader, false));
     assertEquals(List.of(), reader.queue.obstacles());
     assertEquals(probes, requests(reader, true));
+  }
+
+  @Test
+  void aTableThatCannotBeCapturedHoldsItsReaderAndIsNamed() {
+    epochs(1);
+    var cut = new Cut(Map.of(), Map.of(ModelSiblings.ROWS.topic(), StaleColumns.ALL));
+    graph.kafka.commit(new ProducerRecord<>(ModelSiblings.SOURCE.cuts(), 0, null, cut.toJson()));
+    assertEquals(1, reader.epoch(true));
+    requests(reader, true);
+    graph.nanos += CutQueue.SILENCE_NANOS;
+    String obstacle = reader.queue.obstacles().get(0);
+    assertTrue(obstacle.contains("because it cannot capture the table d.t;"), obstacle);
   }
 
   @Test
