@@ -200,6 +200,14 @@ class DefinitionCommandTest {
   }
 
   @Test
+  void waitingIncludesTheHandoverOfAWebhook() {
+    dispatcher.definitions.servingReport =
+        PartStatus.newBuilder().setReason(PartStatus.Reason.AWAITING_HANDOVER).build();
+    run(4, "apply --wait 1ms -f " + shop);
+    assertTrue(command.errors().contains("shop waits for its handover"), command::errors);
+  }
+
+  @Test
   void aStoppedDefinitionIsNotShownAsServing() throws IOException {
     run(0, "apply --wait -f " + shop);
     dispatcher.definitions.stop("Sink orders", "it waits for a replayer");

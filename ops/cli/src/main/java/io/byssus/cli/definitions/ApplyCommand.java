@@ -62,7 +62,8 @@ public final class ApplyCommand extends Subcommand {
       converter = DurationConverter.class,
       description =
           "Wait for at most TIME (default: ${FALLBACK-VALUE}) until the results of all definitions"
-              + " can be read and new connection settings are in use, and show progress. Exit code"
+              + " can be read, their webhooks have switched and new connection settings are in use,"
+              + " and show progress. Exit code"
               + " 4 on timeout; the build continues. Exit code 2 if a definition cannot be built,"
               + " such as a view that does not fit the schema of its tables. Exit code 6 if a"
               + " frozen definition was changed.")

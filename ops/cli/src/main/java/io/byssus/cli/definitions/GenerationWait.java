@@ -54,6 +54,9 @@ public final class GenerationWait {
     Optional<Integer> generation;
     boolean reconnecting;
 
+    /** Whether a webhook serves, but its replaced generation can still notify new changes. */
+    boolean handingOver;
+
     /** Generations are numbered across the cluster, so the number of an only one would confuse. */
     boolean first;
 
@@ -157,7 +160,11 @@ public final class GenerationWait {
                 err.println(
                     each
                         + (reconnecting.isEmpty()
-                            ? " is not serving yet, and --wait has timed out; the build continues,"
+                            ? each.handingOver
+                                ? " waits for its handover, and --wait has timed out; the handover"
+                                    + " continues,"
+                                : " is not serving yet, and --wait has timed out; the build"
+                                    + " continues,"
                             : " waits for new connection settings, and --wait has timed out;"
                                 + " replayers keep trying them,")
                         + " and 'byssus describe "
@@ -203,7 +210,9 @@ public final class GenerationWait {
         .map(warning -> "warning: " + awaited + ": " + warning)
         .filter(warned::add)
         .forEach(err::println);
-    if (generation.state() == GenerationState.SERVING && !generation.isReconnecting()) {
+    boolean serving = generation.state() == GenerationState.SERVING && !generation.isReconnecting();
+    awaited.handingOver = serving && awaitsHandover(generation);
+    if (serving && !awaited.handingOver) {
       if (generation.parts().stream().anyMatch(part -> !part.error().isEmpty())) {
         err.println(
             "warning: %1$s has errors, which 'byssus describe %1$s' lists: %2$s"
@@ -234,6 +243,11 @@ public final class GenerationWait {
       report(awaited, "it has not started yet", now);
     }
     return false;
+  }
+
+  private static boolean awaitsHandover(GenerationDescription generation) {
+    return generation.parts().stream()
+        .anyMatch(part -> part.reason().equals(Reason.AWAITING_HANDOVER.name()));
   }
 
   private static boolean reads(GenerationDescription generation, Awaited other) {

@@ -26,7 +26,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -169,12 +168,9 @@ final class WebhookScenario {
 
     await("the switch of the sink", () -> isSwitched("Sink", "nudge"));
     // An entry that only the new generation has is silent until the handover.
-    await(
-        "the handover",
-        () -> {
-          send(Stream.of(EVENT.formatted("new-" + UUID.randomUUID(), Instant.now(), 0, "/crowd")));
-          return notifications.stream().anyMatch(request -> request.summary().contains("new-"));
-        });
+    await("the handover", this::isHandedOver);
+    send(Stream.of(EVENT.formatted("new", Instant.now(), 0, "/crowd")));
+    await("the first entry after it", () -> received("new").contains("row.created new"));
     long ended = Math.min(LEAVERS, Duration.between(firstExit, Instant.now()).toSeconds());
     await("the exits", () -> LongStream.range(0, ended).allMatch(i -> hasLeft("leaver-" + i)));
     List<String> all = notifications.stream().map(Request::summary).toList();
@@ -205,6 +201,11 @@ final class WebhookScenario {
   private boolean isSwitched(String kind, String name) {
     DefinitionDescription definition = client.definitions().get(kind, name);
     return definition.serving().equals(definition.current());
+  }
+
+  private boolean isHandedOver() {
+    return client.definitions().get("Sink", "nudge").serving().orElseThrow().parts().stream()
+        .noneMatch(part -> part.reason().equals("AWAITING_HANDOVER"));
   }
 
   private void check() {

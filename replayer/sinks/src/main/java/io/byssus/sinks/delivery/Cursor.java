@@ -106,6 +106,11 @@ public record Cursor(
     return generation == number || handover.filter(plan -> plan.target() == number).isPresent();
   }
 
+  /** The generation whose output has the changes that are made from now on. */
+  public int destination() {
+    return handover.map(Handover::target).orElse(generation);
+  }
+
   /** The stored form: numbers separated by commas. Release 4 lacks and ignores the last four. */
   @SuppressWarnings("EnumOrdinal") // The enums state that their order is stored.
   public String encode() {

@@ -1,6 +1,7 @@
 package io.byssus.sinks.webhook;
 
 import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.replayer.OffsetBackup;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.kafka.Topics;
@@ -27,6 +28,7 @@ final class HandoverRun {
   private final BooleanSupplier serving;
   private volatile String progress = "";
   private volatile String problem = "";
+  private volatile boolean pending;
 
   HandoverRun(
       int number,
@@ -39,11 +41,39 @@ final class HandoverRun {
     this.context = context;
     this.loop = loop;
     this.serving = serving;
+    this.pending = !spec.store();
+  }
+
+  /**
+   * Whether another generation may notify a change that is made now. That includes the time before
+   * the switch, because the control plane shows the last report until the next one arrives.
+   */
+  boolean isPending() {
+    return pending;
+  }
+
+  /** Updates {@link #isPending} from the cursors that all replayers have committed. */
+  void check(GenerationState state, int series, String group, Topics topics) {
+    if (spec.store()) {
+      return;
+    }
+    if (state != GenerationState.SERVING) {
+      pending = state != GenerationState.BUILDING || series != number;
+    } else if (pending) {
+      pending = !hasTakenOver(number, series, SenderProgress.cursors(group, topics));
+    }
+  }
+
+  /** A partition without a cursor starts with the generation that began the series. */
+  static boolean hasTakenOver(int number, int series, Map<Integer, Cursor> cursors) {
+    return (series == number || cursors.size() == WebhookNames.PARTITIONS)
+        && cursors.values().stream().allMatch(cursor -> cursor.destination() == number);
   }
 
   /** What a handover is waiting for; empty if none is. */
   String progress() {
-    return progress;
+    String current = progress;
+    return current.isEmpty() && pending ? "sends no requests before a handover" : current;
   }
 
   /** Why that wait does not end; empty if it may. */
@@ -56,6 +86,7 @@ final class HandoverRun {
     Map<Integer, Cursor> waiting = sender.queue().awaitingHandover();
     // A replayer that has not yet received a later switch must not hand the partitions back.
     if (!waiting.isEmpty() && outputs.serving().filter(it -> it.number() == number).isPresent()) {
+      pending = true;
       int from = waiting.values().iterator().next().generation();
       waiting.values().removeIf(cursor -> cursor.generation() != from);
       try (var both = new HandoverOutputs(from, number, outputs, topics, context, CLOCK)) {

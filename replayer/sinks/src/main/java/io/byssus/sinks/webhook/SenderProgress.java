@@ -6,6 +6,7 @@ import io.byssus.runtime.kafka.Topics;
 import io.byssus.sinks.delivery.Cursor;
 import io.byssus.tables.flow.FlowContext;
 import io.byssus.tables.flow.GenerationFlow;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -50,28 +51,33 @@ record SenderProgress(SenderPlan plan) {
 
   private static boolean hasSent(
       String group, int generation, boolean store, Map<TopicPartition, Long> ends, Topics topics) {
-    Map<TopicPartition, OffsetAndMetadata> committed =
-        Topics.get(
-            topics.admin().listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata(),
-            "read the offsets of group " + group);
-    String replays = WebhookNames.replays(group);
+    Map<Integer, Cursor> cursors = cursors(group, topics);
     return ends.entrySet().stream()
         .allMatch(
             end ->
                 hasReached(
-                    committed.get(new TopicPartition(replays, end.getKey().partition())),
-                    generation,
-                    store,
-                    end.getValue()));
+                    cursors.get(end.getKey().partition()), generation, store, end.getValue()));
   }
 
-  private static boolean hasReached(
-      OffsetAndMetadata committed, int generation, boolean store, long end) {
-    if (committed == null) {
-      return false;
-    }
-    Cursor cursor = Cursor.decode(committed.metadata());
-    return cursor.generation() == generation
+  /** By partition, the cursors that a sending group has committed. */
+  static Map<Integer, Cursor> cursors(String group, Topics topics) {
+    Map<TopicPartition, OffsetAndMetadata> committed =
+        Topics.get(
+            topics.admin().listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata(),
+            "read the offsets of group " + group);
+    Map<Integer, Cursor> cursors = new HashMap<>();
+    committed.forEach(
+        (partition, offset) -> {
+          if (offset != null && partition.topic().equals(WebhookNames.replays(group))) {
+            cursors.put(partition.partition(), Cursor.decode(offset.metadata()));
+          }
+        });
+    return cursors;
+  }
+
+  private static boolean hasReached(Cursor cursor, int generation, boolean store, long end) {
+    return cursor != null
+        && cursor.generation() == generation
         && cursor.handover().isEmpty()
         && cursor.offset() >= end
         && (cursor.loaded() || !store);

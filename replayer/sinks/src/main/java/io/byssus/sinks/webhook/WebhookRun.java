@@ -177,6 +177,7 @@ public final class WebhookRun implements GenerationRun {
           offsets.orElseGet(() -> new OffsetBackup(context.kafka(), names.cluster(), group));
       backup.loadWarnings();
       offsets = Optional.of(backup);
+      handovers.check(state, series, group, topics);
       if (marks.loadEnds(number).isEmpty() && !awaitLoad(marks, outputs, backup)) {
         return;
       }
@@ -200,6 +201,7 @@ public final class WebhookRun implements GenerationRun {
         }
         progress = "";
         handovers.reset();
+        handovers.check(state, series, group, topics);
         loop.succeeded();
       } while (loop.pause(IDLE));
     }
@@ -318,10 +320,14 @@ public final class WebhookRun implements GenerationRun {
             .setError(problem)
             .setRecords(meters.accepted())
             .setLagRecords(lag())
-            .setProgress(progress + handovers.progress());
+            .setProgress(progress.isEmpty() ? handovers.progress() : progress);
     if (problem.isEmpty()) {
       part.setError(ReceiverProblem.of(status()));
       part.setReason(part.getError().isEmpty() ? Reason.REASON_UNSPECIFIED : Reason.TARGET_FAILING);
+    }
+    if (handovers.isPending() && part.getReason() != Reason.TARGET_FAILING) {
+      part.setReason(Reason.AWAITING_HANDOVER)
+          .setState(problem.isEmpty() ? PartStatus.State.WAITING : PartStatus.State.FAILING);
     }
     if (!format.problem().isEmpty()) {
       part.addWarnings("a field of 'body' was null, because it failed: " + format.problem());
@@ -351,7 +357,11 @@ public final class WebhookRun implements GenerationRun {
 
   @Override
   public NextWork nextWork(Topics topics) {
-    boolean sending = sender.filter(running -> !running.progress().isFinished(topics)).isPresent();
+    // A sleeping generation keeps its last report, which must not show a finished handover.
+    boolean sending =
+        sender
+            .filter(running -> handovers.isPending() || !running.progress().isFinished(topics))
+            .isPresent();
     return sending ? NextWork.NOW : tracker.nextWork(topics);
   }
 

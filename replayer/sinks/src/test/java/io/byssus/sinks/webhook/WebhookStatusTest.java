@@ -1,10 +1,12 @@
 package io.byssus.sinks.webhook;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.byssus.replayer.connect.SecretFiles;
+import io.byssus.sinks.delivery.Cursor;
 import io.byssus.sinks.delivery.DeliveryQueue;
 import io.byssus.sinks.delivery.ReceiverState;
 import io.byssus.sinks.delivery.ReceiverState.Condition;
@@ -12,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -59,6 +62,22 @@ class WebhookStatusTest {
     assertTrue(describe(Condition.GONE).endsWith("change 'url', or delete the sink"));
     var healthy = new DeliveryQueue.Status(3, 0, Optional.empty(), ReceiverState.AVAILABLE);
     assertEquals("", ReceiverProblem.of(healthy));
+  }
+
+  @Test
+  void aHandoverIsPendingUntilEveryPartitionHasPlannedIt() {
+    Map<Integer, Cursor> cursors = new HashMap<>();
+    assertTrue(HandoverRun.hasTakenOver(1, 1, cursors), "the first generation has no predecessor");
+    for (int partition = 0; partition < WebhookNames.PARTITIONS; partition++) {
+      assertFalse(HandoverRun.hasTakenOver(2, 1, cursors));
+      cursors.put(partition, Cursor.notifying(2, 0, false, 0));
+    }
+    assertTrue(HandoverRun.hasTakenOver(2, 1, cursors));
+    cursors.put(0, Cursor.decode("1,0,0,0,0,0"));
+    assertFalse(HandoverRun.hasTakenOver(2, 1, cursors));
+    cursors.put(0, Cursor.decode("1,0,0,0,0,0,2,0,0,0,0,0,0"));
+    assertTrue(HandoverRun.hasTakenOver(2, 1, cursors), "unsent changes are earlier ones");
+    assertFalse(HandoverRun.hasTakenOver(1, 1, Map.of(0, cursors.get(0))), "a quick rollback");
   }
 
   private static String describe(Condition condition) {
