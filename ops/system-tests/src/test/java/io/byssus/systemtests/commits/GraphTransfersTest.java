@@ -145,12 +145,7 @@ final class GraphTransfersTest {
     var switched =
         new FutureTask<>(
             () -> {
-              for (WalletGraph graph : whole) {
-                var patiently = Awaitility.await().atMost(Duration.ofMinutes(15));
-                patiently.pollInterval(Duration.ofSeconds(1)).until(graph::isServed);
-                int next = graph.notifications() + graph.wallets.all().size();
-                patiently.until(() -> graph.notifications() >= next);
-              }
+              Applications.run(whole.size(), i -> awaitSwitch(whole.get(i)));
               return "the webhooks have switched";
             });
     Threads.start("switches", switched);
@@ -160,6 +155,13 @@ final class GraphTransfersTest {
     } finally {
       switched.cancel(true);
     }
+  }
+
+  private static void awaitSwitch(WalletGraph graph) {
+    var patiently = Awaitility.await().atMost(Duration.ofMinutes(15));
+    patiently.pollInterval(Duration.ofSeconds(1)).until(graph::isServed);
+    int next = graph.notifications() + graph.wallets.all().size();
+    patiently.until(() -> graph.notifications() >= next);
   }
 
   private void createGraphs(int owners, int ownersByRow) throws Exception {
