@@ -23,6 +23,7 @@ import org.opentest4j.TestAbortedException;
 @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable.
 public enum Program {
   BUF("buf"),
+  BUILDAH("buildah", "mmdebstrap"),
   CHROMIUM("chromium", "chromedriver"),
   ELASTICSEARCH("byssus-elasticsearch"),
   GIT("git"),

@@ -49,6 +49,17 @@ final class PodHost implements AutoCloseable {
       return workload.at("/spec/template/spec/containers/0");
     }
 
+    /** Its volumes and claim templates, by name. */
+    Map<String, JsonNode> volumes() {
+      Map<String, JsonNode> volumes = new HashMap<>();
+      JsonNode spec = workload.get("spec");
+      spec.at("/template/spec/volumes")
+          .forEach(each -> volumes.put(each.get("name").asText(), each));
+      spec.path("volumeClaimTemplates")
+          .forEach(claim -> volumes.put(claim.at("/metadata/name").asText(), claim));
+      return volumes;
+    }
+
     int port(String portName) {
       for (JsonNode port : container().get("ports")) {
         if (port.get("name").asText().equals(portName)) {
@@ -112,15 +123,20 @@ final class PodHost implements AutoCloseable {
     return directory.resolve(pod).resolve(volume);
   }
 
-  /** Starts a pod of the workload whose name is the pod's name without its last part. */
+  /** The workload whose name is the pod's name without its last part. */
+  static JsonNode workload(List<JsonNode> objects, String kind, String pod) {
+    String owner = pod.replaceFirst("-[^-]+$", "") + (kind.equals("Job") ? "-.*" : "");
+    return Workspace.find(objects, kind, owner);
+  }
+
+  /** Starts a pod of its {@link #workload}. */
   Pod start(String kind, String name, String address) throws IOException {
-    String owner = name.replaceFirst("-[^-]+$", "") + (kind.equals("Job") ? "-.*" : "");
     Path home = Files.createDirectories(directory.resolve(name));
     Pod pod =
         new Pod(
             name,
             address,
-            Workspace.find(objects, kind, owner),
+            workload(objects, kind, name),
             new ChildProcess(name, home.resolve("output.log")));
     Map<String, Path> mounts = mount(pod);
     List<String> command = new ArrayList<>(List.of("env"));
@@ -129,7 +145,7 @@ final class PodHost implements AutoCloseable {
     if (!kind.equals("Job")) {
       command.add("--exit-with-stdin");
     }
-    Map<String, String> environment = variables(pod);
+    Map<String, String> environment = variables(pod, secrets);
     environment.put("PATH", image + ":" + System.getenv("PATH"));
     environment.put("JAVA_HOME", System.getProperty("java.home"));
     environment.put("BYSSUS_CLASS_DATA", "never");
@@ -147,19 +163,14 @@ final class PodHost implements AutoCloseable {
   }
 
   private Map<String, Path> mount(Pod pod) throws IOException {
-    Map<String, JsonNode> volumes = new HashMap<>();
-    JsonNode spec = pod.workload().get("spec");
-    spec.at("/template/spec/volumes").forEach(each -> volumes.put(each.get("name").asText(), each));
-    spec.path("volumeClaimTemplates")
-        .forEach(claim -> volumes.put(claim.at("/metadata/name").asText(), claim));
     Map<String, Path> mounts = new HashMap<>();
     Map<Path, JsonNode> files = new HashMap<>();
     for (JsonNode mount : pod.container().get("volumeMounts")) {
       String name = mount.get("name").asText();
-      JsonNode volume = volumes.get(name);
+      JsonNode volume = pod.volumes().get(name);
       Path path =
           volume.has("secret")
-              ? secret(volume.at("/secret/secretName").asText())
+              ? secret(secrets, volume.at("/secret/secretName").asText())
               : Files.createDirectories(volume(pod.name(), name));
       mounts.put(mount.get("mountPath").asText(), path);
       if (volume.has("configMap")) {
@@ -187,12 +198,12 @@ final class PodHost implements AutoCloseable {
     return translated;
   }
 
-  private Path secret(String name) {
+  private static Path secret(Map<String, Path> secrets, String name) {
     assertTrue(secrets.containsKey(name), "there is no Secret " + name);
     return secrets.get(name);
   }
 
-  private Map<String, String> variables(Pod pod) throws IOException {
+  static Map<String, String> variables(Pod pod, Map<String, Path> secrets) throws IOException {
     Map<String, String> fields =
         Map.of(
             "metadata.name",
@@ -212,7 +223,7 @@ final class PodHost implements AutoCloseable {
               : key.isMissingNode()
                   ? fields.get(variable.at("/valueFrom/fieldRef/fieldPath").asText())
                   : Files.readString(
-                      secret(key.get("name").asText()).resolve(key.get("key").asText()));
+                      secret(secrets, key.get("name").asText()).resolve(key.get("key").asText()));
       variables.put(variable.get("name").asText(), value);
     }
     return variables;
