@@ -127,6 +127,19 @@ final class SignalsRun {
 
   /** Returns how many results were compared. */
   int run() throws Exception {
+    return run(
+        phase ->
+            RandomKills.of(kills, Map.of(), seed.part(1 + phase))
+                .run(cluster, () -> written + " events"));
+  }
+
+  /** What happens to the cluster while the events of a phase are written. */
+  interface Faults {
+    void during(int phase) throws Exception;
+  }
+
+  /** Like {@link #run()}, with other faults than kills. */
+  int run(Faults faults) throws Exception {
     List<Visit> visits =
         Visit.random(seed.random(), events, Math.max(1, events / EVENTS_OF_A_USER));
     List<String> arriving = Visit.arriving(visits, seed.part(1).random());
@@ -137,13 +150,13 @@ final class SignalsRun {
       write(arriving.subList(0, history));
       // Only the rebuilt aggregates have the expected values.
       client.definitions().apply(DEFINITIONS.replace("compute: max", "compute: min"));
-      runPhase(1, arriving, writer);
+      runPhase(1, arriving, writer, faults);
       await(
           "the first load",
           () -> client.definitions().list().stream().allMatch(one -> one.serving().isPresent()));
-      runPhase(2, arriving, writer);
+      runPhase(2, arriving, writer, faults);
       await("the start of the rebuild", () -> !client.definitions().apply(DEFINITIONS).isEmpty());
-      runPhase(3, arriving, writer);
+      runPhase(3, arriving, writer, faults);
       await("the rebuild", () -> isRebuilt(client, "traffic") && isRebuilt(client, "stays"));
       ExpectedResults expected = new ExpectedResults(visits);
       return compare(client, "traffic", expected.traffic())
@@ -159,10 +172,11 @@ final class SignalsRun {
     }
   }
 
-  private void runPhase(int phase, List<String> arriving, ExecutorService writer) throws Exception {
+  private void runPhase(int phase, List<String> arriving, ExecutorService writer, Faults faults)
+      throws Exception {
     List<String> part = arriving.subList(written.get(), arriving.size() * phase / PHASES);
     Future<Void> writing = writer.submit(() -> write(part));
-    RandomKills.of(kills, Map.of(), seed.part(1 + phase)).run(cluster, () -> written + " events");
+    faults.during(phase);
     writing.get();
   }
 

@@ -32,12 +32,14 @@ final class CrashJournal {
   private static final int STRIKES = 12;
   private static final int STRUCK_MS = 16;
   private static final int ENTRY_BYTES = 24;
+  private static final int MAX_COUNT = 127;
   private static final int FILE_BYTES = 4_096 * ENTRY_BYTES;
 
   private final Path file;
   private final Map<Integer, Entry> entries = new HashMap<>();
   private final Map<Integer, String> suspects = new HashMap<>();
   private ByteBuffer bytes;
+  private int damagedEntries;
 
   /** The entry of one generation. */
   static final class Entry {
@@ -72,6 +74,9 @@ final class CrashJournal {
     for (int at = 0; Files.exists(file) && at < FILE_BYTES; at += ENTRY_BYTES) {
       load(bytes().slice(at, ENTRY_BYTES), nowMs);
     }
+    if (damagedEntries > 0) {
+      log.warn("Ignoring {} damaged entries in {}", damagedEntries, file);
+    }
     if (!suspects.isEmpty()) {
       // The suspects explain these crashes, so the others start without strikes.
       entries.keySet().stream()
@@ -81,6 +86,10 @@ final class CrashJournal {
   }
 
   private void load(ByteBuffer fields, long nowMs) {
+    if (isDamaged(fields, nowMs)) {
+      damagedEntries++;
+      fields.put(0, new byte[ENTRY_BYTES]);
+    }
     boolean fillsHeap = fields.getInt(FILLS_HEAP) != 0;
     boolean recent = nowMs - fields.getLong(STRUCK_MS) < STRIKE_EXPIRY.toMillis();
     int strikes = recent ? fields.getInt(STRIKES) : 0;
@@ -107,6 +116,14 @@ final class CrashJournal {
                       : "this definition's class was running, which may be the cause; see the"
                           + " replayer's log"));
     }
+  }
+
+  /** The entries have no checksum, because the process may end between any two writes. */
+  private static boolean isDamaged(ByteBuffer fields, long nowMs) {
+    return Integer.compareUnsigned(fields.getInt(CALLS), MAX_COUNT) > 0
+        || Integer.compareUnsigned(fields.getInt(STRIKES), MAX_COUNT) > 0
+        || Integer.compareUnsigned(fields.getInt(FILLS_HEAP), 1) > 0
+        || Long.compareUnsigned(fields.getLong(STRUCK_MS), nowMs + STRIKE_EXPIRY.toMillis()) > 0;
   }
 
   /** Why earlier crashes are blamed on a generation; empty if they are not. */

@@ -6,6 +6,7 @@ import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.definitions.v1.PartStatus.Reason;
 import io.byssus.proto.definitions.v1.PartStatus.Role;
+import io.byssus.replayer.LocalState;
 import io.byssus.runtime.PollInterval;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.kafka.Topics;
@@ -21,6 +22,7 @@ import org.apache.kafka.streams.CloseOptions;
 import org.apache.kafka.streams.CloseOptions.GroupMembershipOperation;
 import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.errors.MissingSourceTopicException;
+import org.apache.kafka.streams.errors.StreamsException;
 import org.apache.kafka.streams.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
 import org.apache.kafka.streams.processor.StateRestoreListener;
 import org.slf4j.Logger;
@@ -45,6 +47,7 @@ public final class StreamsLoop implements AutoCloseable {
   private final ReplayerContext context;
   private final Duration interval;
   private final Duration stallTimeout;
+  private final StateRepair state;
   private final ServiceLoop loop;
   private final LongAdder restored = new LongAdder();
   private volatile String problem = NOT_STARTED;
@@ -103,6 +106,7 @@ public final class StreamsLoop implements AutoCloseable {
     this.context = context;
     this.interval = interval;
     this.stallTimeout = stallTimeout;
+    this.state = new StateRepair(LocalState.folder(context).resolve(name));
     this.loop =
         ServiceLoop.named(name)
             .interval(INTERVAL)
@@ -157,6 +161,7 @@ public final class StreamsLoop implements AutoCloseable {
   }
 
   private void run() throws ExecutionException, InterruptedException {
+    state.requireDisk();
     try (Topics topics = context.kafka().topics(context.clusterName())) {
       Properties settings = StreamsSettings.of(context, name, topics.replication());
       var work = new WorkSchedules();
@@ -164,7 +169,15 @@ public final class StreamsLoop implements AutoCloseable {
       KafkaStreams streams = application.prepare(topics, settings);
       current = Optional.of(new Running(streams, work));
       run(streams, new StallDetector(name, topics, context.kafka(), stallTimeout));
+    } catch (StreamsException e) {
+      throw state
+          .failed(e)
+          .<RuntimeException>map(why -> new IllegalStateException(why, e))
+          .orElse(e);
     } finally {
+      if (current.map(now -> now.streams.state().hasCompletedShutdown()).orElse(false)) {
+        state.closed();
+      }
       current = Optional.empty();
     }
   }
@@ -175,8 +188,8 @@ public final class StreamsLoop implements AutoCloseable {
       streams.setUncaughtExceptionHandler(this::failed);
       streams.setGlobalStateRestoreListener(new Restores());
       streams.setStateListener(
-          (state, before) -> {
-            if (state == KafkaStreams.State.RUNNING || state.hasCompletedShutdown()) {
+          (now, before) -> {
+            if (now == KafkaStreams.State.RUNNING || now.hasCompletedShutdown()) {
               loop.wakeUp();
             }
           });
@@ -239,9 +252,10 @@ public final class StreamsLoop implements AutoCloseable {
       cause = cause.getCause();
     }
     failedUntil = System.nanoTime() + MIN_FAILURE_TIME.toNanos();
-    problem = String.valueOf(cause.getMessage());
+    Optional<String> ofState = state.failed(failure);
+    problem = ofState.orElse(String.valueOf(cause.getMessage()));
     log.warn("A Kafka Streams thread of {} failed", name, failure);
-    return cause instanceof MissingSourceTopicException
+    return ofState.isPresent() || cause instanceof MissingSourceTopicException
         ? StreamThreadExceptionResponse.SHUTDOWN_CLIENT
         : StreamThreadExceptionResponse.REPLACE_THREAD;
   }

@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.testkit.Seed;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -16,6 +19,24 @@ final class CrashJournalTest {
 
   private CrashJournal restart(long afterMs) {
     return new CrashJournal(folder.resolve("crashes"), START_MS + afterMs);
+  }
+
+  @Test
+  void aDamagedFileBlamesNoDefinition() throws IOException {
+    var random = Seed.of("CrashJournalTest").random();
+    for (int round = 0; round < 20; round++) {
+      restart(0).entry(1);
+      byte[] bytes = Files.readAllBytes(folder.resolve("crashes"));
+      random.nextBytes(bytes);
+      ByteBuffer.wrap(bytes).putInt(0, 1);
+      Files.write(folder.resolve("crashes"), bytes);
+
+      CrashJournal journal = restart(1);
+      assertEquals(Optional.empty(), journal.suspicion(1));
+      // One real crash is not enough, so the damage has not counted as another.
+      journal.entry(1).addCalls(1);
+      assertEquals(Optional.empty(), restart(2).suspicion(1));
+    }
   }
 
   @Test

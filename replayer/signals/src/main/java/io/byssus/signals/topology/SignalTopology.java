@@ -1,5 +1,6 @@
 package io.byssus.signals.topology;
 
+import io.byssus.replayer.streams.CheckedStores;
 import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.SignalSpec;
@@ -37,7 +38,6 @@ import org.apache.kafka.streams.kstream.Produced;
 import org.apache.kafka.streams.kstream.Repartitioned;
 import org.apache.kafka.streams.processor.api.ProcessorSupplier;
 import org.apache.kafka.streams.state.KeyValueBytesStoreSupplier;
-import org.apache.kafka.streams.state.Stores;
 
 /**
  * Makes the topology of a definition: events in, results and dead letters out. Where the events of
@@ -103,8 +103,7 @@ public final class SignalTopology {
    * @param counts counts its events
    */
   public static Topology of(SignalPlan plan, Environment environment, EventCounts counts) {
-    var options =
-        new Options(PartitionState.STEP_BUDGET, Stores::persistentKeyValueStore, step -> {});
+    var options = new Options(PartitionState.STEP_BUDGET, CheckedStores::new, step -> {});
     return of(plan, environment, counts, options);
   }
 

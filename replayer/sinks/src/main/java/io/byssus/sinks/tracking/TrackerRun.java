@@ -7,6 +7,7 @@ import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.definitions.v1.PartStatus.Role;
 import io.byssus.replayer.OffsetBackup;
 import io.byssus.replayer.streams.BackupClients;
+import io.byssus.replayer.streams.CheckedStores;
 import io.byssus.replayer.streams.RecordGate;
 import io.byssus.replayer.streams.StreamsLoop;
 import io.byssus.replayer.streams.StreamsRemoval;
@@ -19,7 +20,6 @@ import java.util.Map;
 import java.util.Properties;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.streams.KafkaStreams;
-import org.apache.kafka.streams.state.Stores;
 
 /** This process's part of the application that a {@link TrackerPlan} describes. */
 public final class TrackerRun implements StreamsLoop.Application, AutoCloseable {
@@ -69,7 +69,7 @@ public final class TrackerRun implements StreamsLoop.Application, AutoCloseable 
       topics.create(List.of(DueTimes.spec(plan.application())));
     }
     return new KafkaStreams(
-        TrackerStep.topology(plan, Stores.persistentKeyValueStore(TrackerStep.STORE)),
+        TrackerStep.topology(plan, new CheckedStores(TrackerStep.STORE)),
         settings,
         // A stalled application is restarted, so checking each assignment covers stalls too.
         new BackupClients(context.kafka(), backup, new RecordGate(Map.of()), missed::assigned));
