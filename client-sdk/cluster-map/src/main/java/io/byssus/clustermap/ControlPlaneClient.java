@@ -13,10 +13,12 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -38,6 +40,9 @@ import java.util.stream.Stream;
  * <p>Safe for use by many threads. Holds one connection per member.
  */
 public final class ControlPlaneClient implements AutoCloseable {
+  /** The key of the error metadata in which a halted member gives its reason. */
+  public static final String HALTED = "halted";
+
   /** Hints may name addresses beside the configured ones; more than this are not believed. */
   private static final int MAX_CHANNELS = 16;
 
@@ -104,6 +109,7 @@ public final class ControlPlaneClient implements AutoCloseable {
     String known = leader.get();
     String target = known == null ? members.get(0) : known;
     ByssusException last = null;
+    Map<String, String> halted = new TreeMap<>();
     int attempts = 0;
     int strangers = 0;
     boolean hinted = false;
@@ -131,6 +137,7 @@ public final class ControlPlaneClient implements AutoCloseable {
           throw unavailable("the caller cancelled the request; last error: ", error);
         }
         last = moreTelling(last, error);
+        halted.compute(target, (member, before) -> error.metadata().getOrDefault(HALTED, before));
         leader.compareAndSet(target, null);
         String hint = error.metadata().getOrDefault("leader", "");
         if (hint.equals(target)) {
@@ -151,8 +158,17 @@ public final class ControlPlaneClient implements AutoCloseable {
         }
       }
     } while (!deadline.isExpired());
-    throw unavailable(
-        "no control-plane leader answered within " + limit.toMillis() + " ms; last error: ", last);
+    String problem = "no control-plane leader answered within " + limit.toMillis() + " ms; ";
+    if (halted.isEmpty()) {
+      throw unavailable(problem + "last error: ", last);
+    }
+    // Without a leader, this error is the only report of these members.
+    throw new ByssusException(
+        ErrorCode.CONTROL_PLANE_UNAVAILABLE,
+        halted.entrySet().stream()
+            .map(one -> "the member at " + one.getKey() + " has halted: " + one.getValue())
+            .collect(Collectors.joining("; ", problem, "")),
+        last);
   }
 
   /**

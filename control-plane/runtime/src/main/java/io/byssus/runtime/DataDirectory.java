@@ -57,7 +57,7 @@ public final class DataDirectory implements AutoCloseable {
             StandardOpenOption.WRITE);
     try {
       var lock = lock(path, channel);
-      writeAll(channel, Long.toString(ProcessHandle.current().pid()).getBytes(US_ASCII));
+      writePid(channel);
       return new DataDirectory(path, channel, lock);
     } catch (IOException | RuntimeException e) {
       channel.close();
@@ -129,12 +129,13 @@ public final class DataDirectory implements AutoCloseable {
     return pid.matches("[0-9]+") ? pid : "(unknown)";
   }
 
-  private static void writeAll(FileChannel file, byte[] content) throws IOException {
-    file.truncate(0);
-    var bytes = ByteBuffer.wrap(content);
+  /** Overwrites in place, which needs no new block on a full disk. */
+  private static void writePid(FileChannel file) throws IOException {
+    var bytes = ByteBuffer.wrap(Long.toString(ProcessHandle.current().pid()).getBytes(US_ASCII));
     while (bytes.hasRemaining()) {
-      file.write(bytes);
+      file.write(bytes, bytes.position());
     }
+    file.truncate(bytes.limit());
   }
 
   private void removeUnfinished() throws IOException {

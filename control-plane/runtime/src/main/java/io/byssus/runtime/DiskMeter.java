@@ -7,6 +7,7 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
 /**
@@ -57,23 +58,30 @@ public final class DiskMeter {
    * @param disk the value of the label {@code disk}, such as {@code data}
    */
   public Meters register(MeterRegistry registry, String disk) {
+    return register(registry, disk, this::measure);
+  }
+
+  /** Exports measurements that are taken elsewhere. */
+  public static Meters register(MeterRegistry registry, String disk, Supplier<DiskUsage> source) {
     return new Meters(registry, "disk", disk)
         .gauge(
             "byssus.disk.free.bytes",
             "Free space of the disk",
-            () -> measured(DiskUsage::getFreeBytes))
+            () -> measured(source, DiskUsage::getFreeBytes))
         .gauge(
             "byssus.disk.size.bytes",
             "Used plus free space of the disk",
-            () -> measured(DiskUsage::getTotalBytes))
+            () -> measured(source, DiskUsage::getTotalBytes))
         .seconds(
             "byssus.disk.full.in",
             "Time until the disk is full at the rate of the last ten minutes; NaN beyond 30 days",
-            () -> measured(now -> now.hasFullInSeconds() ? now.getFullInSeconds() : Double.NaN));
+            () ->
+                measured(
+                    source, now -> now.hasFullInSeconds() ? now.getFullInSeconds() : Double.NaN));
   }
 
-  private double measured(ToDoubleFunction<DiskUsage> value) {
-    DiskUsage usage = measure();
+  private static double measured(Supplier<DiskUsage> source, ToDoubleFunction<DiskUsage> value) {
+    DiskUsage usage = source.get();
     return usage.getTotalBytes() == 0 ? Double.NaN : value.applyAsDouble(usage);
   }
 }

@@ -82,6 +82,13 @@ public record StoreConfig(
     return new StoreConfig(url, endpoint, region, credentialsFile, bytesPerSecond);
   }
 
+  /** The store's root, if it is a directory. */
+  public Optional<Path> directory() {
+    return StoreUrl.parse(url).orElseThrow() instanceof StoreUrl.Directory directory
+        ? Optional.of(directory.root())
+        : Optional.empty();
+  }
+
   /** Returns the store without accessing it; an unavailable store fails its first call. */
   public ObjectStore open() {
     StoreUrl parsed = StoreUrl.parse(url).orElseThrow();

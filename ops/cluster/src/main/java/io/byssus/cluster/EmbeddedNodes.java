@@ -2,7 +2,7 @@ package io.byssus.cluster;
 
 import io.byssus.clustermap.Threads;
 import io.byssus.controlplane.config.ControlPlaneConfig;
-import io.byssus.controlplane.node.ControlPlaneNode;
+import io.byssus.controlplane.node.ControlPlaneMain;
 import io.byssus.dispatcher.DispatcherConfig;
 import io.byssus.dispatcher.DispatcherMain;
 import io.byssus.kafka.EmbeddedKafka;
@@ -134,8 +134,10 @@ final class EmbeddedNodes implements AutoCloseable {
         kafka.fault().thenAccept(onFault);
         yield kafka;
       }
-      case CONTROL_PLANE ->
-          ControlPlaneNode.start(ConfigReader.read(file, ControlPlaneConfig::read));
+      case CONTROL_PLANE -> {
+        ControlPlaneConfig config = ConfigReader.read(file, ControlPlaneConfig::read);
+        yield NodeProcess.embed(node.name(), ControlPlaneMain.starter(config), onFault);
+      }
       case SERVER -> {
         ServerConfig config = ConfigReader.read(file, ServerConfig::read);
         yield NodeProcess.embed(node.name(), () -> ServerMain.start(config), onFault);

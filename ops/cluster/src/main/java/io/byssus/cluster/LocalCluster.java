@@ -3,7 +3,6 @@ package io.byssus.cluster;
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.clustermap.ClusterMapWatcher;
 import io.byssus.clustermap.ControlPlaneClient;
-import io.byssus.kafka.EmbeddedKafka;
 import io.byssus.ports.FreePorts;
 import io.byssus.proto.admin.v1.AdminServiceGrpc;
 import io.byssus.proto.admin.v1.InitClusterRequest;
@@ -74,7 +73,7 @@ public final class LocalCluster implements AutoCloseable {
    * has halted: see {@link #halted()}.
    *
    * @param progress is given what is waited for, as each step begins: "Kafka and the nodes to
-   *     start"
+   *     start"; and later, while Kafka waits for its disk
    * @param onFault receives a fatal failure of Kafka or a node, during or after the start
    * @throws io.byssus.runtime.DirectoryInUseException where another process has the directory
    * @throws IOException where the directory cannot be used or the port is taken
@@ -218,9 +217,7 @@ public final class LocalCluster implements AutoCloseable {
       return EmbeddedNodes.open(node, onFault);
     }
     // Unlike the other nodes, Kafka stores its data directly in its folder.
-    EmbeddedKafka kafka = EmbeddedKafka.start(node.folder(), node.port());
-    kafka.fault().thenAccept(onFault);
-    return kafka;
+    return new KafkaHost(node.folder(), node.port(), progress, onFault);
   }
 
   private static void refuseTaken(int port, String hint) throws IOException {

@@ -54,6 +54,11 @@ final class BrokerDirectory implements AutoCloseable {
     return logs;
   }
 
+  /** Makes the next start check the end of every partition, as after a crash. */
+  void requireRecovery() throws IOException {
+    Files.deleteIfExists(logs.resolve(".kafka_cleanshutdown"));
+  }
+
   /** Prepares a new directory for a broker that is a cluster of its own. */
   void formatOnce() throws IOException {
     format(

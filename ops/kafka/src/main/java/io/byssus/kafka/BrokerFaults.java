@@ -32,6 +32,10 @@ final class BrokerFaults implements FaultHandlerFactory, AutoCloseable {
     OPEN.add(this);
   }
 
+  static boolean isDiskFault(Throwable fault) {
+    return String.valueOf(fault.getMessage()).startsWith(CANNOT_WRITE);
+  }
+
   private void halted(String message) {
     var fault = new FaultHandlerException(message == null ? CANNOT_WRITE : "Kafka: " + message);
     log.error("embedded Kafka halted", fault);

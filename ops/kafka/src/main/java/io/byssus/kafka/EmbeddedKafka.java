@@ -141,6 +141,11 @@ public final class EmbeddedKafka implements AutoCloseable {
     return faults.first();
   }
 
+  /** Whether a {@link #fault} is a failed write, after which the broker can be started again. */
+  public static boolean isDiskFault(Throwable fault) {
+    return BrokerFaults.isDiskFault(fault);
+  }
+
   /** Stops the broker in good order, within a few seconds, and frees port and directory. */
   @Override
   public void close() {
@@ -165,6 +170,9 @@ public final class EmbeddedKafka implements AutoCloseable {
           }
         } finally {
           kafka.controller.shutdown();
+          if (faults.first().isDone()) {
+            directory.requireRecovery();
+          }
         }
       }
     } catch (Exception e) {

@@ -8,6 +8,7 @@ import io.byssus.proto.admin.v1.ListShardsRequest;
 import io.byssus.proto.admin.v1.ListShardsResponse;
 import io.byssus.proto.admin.v1.NodeDescription;
 import io.byssus.proto.admin.v1.ShardDescription;
+import io.byssus.proto.admin.v1.SharedDisk;
 import io.grpc.MethodDescriptor;
 import java.util.List;
 
@@ -25,6 +26,12 @@ public interface AdminCalls {
         ListNodesRequest.newBuilder().setPageSize(PAGE_SIZE).build(),
         request -> call(AdminServiceGrpc.getListNodesMethod(), request),
         ListNodesResponse::getNodesList);
+  }
+
+  /** Reads the disks of Kafka and of a directory store. */
+  default List<SharedDisk> sharedDisks() {
+    var request = ListNodesRequest.newBuilder().setPageSize(1).build();
+    return call(AdminServiceGrpc.getListNodesMethod(), request).getSharedDisksList();
   }
 
   /** Reads all pages of the shards. */

@@ -67,6 +67,7 @@ public final class ClusterHealth {
     health.checkInitialisation();
     health.findings.addAll(WriteHealth.check(health.nodes));
     health.findings.addAll(DiskHealth.check(cluster, health.nodes, health.shards));
+    health.findings.addAll(DiskHealth.checkShared(admin.sharedDisks()));
     health.checkMembers();
     health.checkNodes();
     health.checkShards();
@@ -110,20 +111,31 @@ public final class ClusterHealth {
   }
 
   private void checkMembers() {
+    for (NodeDescription node : nodes) {
+      if (!node.getHaltReason().isEmpty()) {
+        found(
+            Severity.FAULT,
+            node.getNodeId() + " of the control plane has halted: " + node.getHaltReason(),
+            "see docs/operations/disks.md for a disk, and docs/details/recover.md otherwise");
+      }
+    }
     long members = nodes.stream().filter(node -> node.getRole() == NodeRole.CONTROL_PLANE).count();
     long up = up(NodeRole.CONTROL_PLANE);
     if (up < members) {
+      List<NodeDescription> down = down(NodeRole.CONTROL_PLANE);
       boolean last = up - 1 <= members / 2;
       found(
           last ? Severity.RISK : Severity.NOTE,
-          names(down(NodeRole.CONTROL_PLANE))
+          names(down)
               + " of the control plane is down"
               + (last
                   ? "; if one more member fails, namespaces cannot be created and replicas cannot"
                       + " be moved"
                   : ""),
-          "restart the member with its existing data directory; if that is lost, replace the member"
-              + " with 'byssus admin members'");
+          down.stream().noneMatch(node -> node.getHaltReason().isEmpty())
+              ? "remove the cause of the halt"
+              : "restart the member with its existing data directory; if that is lost, replace the"
+                  + " member with 'byssus admin members'");
     } else if (members > 0 && members % 2 == 0) {
       found(
           members == 2 ? Severity.RISK : Severity.NOTE,

@@ -9,6 +9,7 @@ import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.proto.admin.v1.ReplicaDescription;
 import io.byssus.proto.admin.v1.Severity;
 import io.byssus.proto.admin.v1.ShardDescription;
+import io.byssus.proto.admin.v1.SharedDisk;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -50,6 +51,16 @@ public final class DiskHealth {
     }
     checkRoomForReplicas(cluster, nodes, shards).ifPresent(findings::add);
     return findings;
+  }
+
+  static List<HealthFinding> checkShared(List<SharedDisk> disks) {
+    return disks.stream()
+        .flatMap(disk -> check(owner(disk), disk.getUsage(), REMEDY).stream())
+        .toList();
+  }
+
+  private static String owner(SharedDisk disk) {
+    return disk.hasBroker() ? "Kafka broker " + disk.getBroker() : "the object store";
   }
 
   /**

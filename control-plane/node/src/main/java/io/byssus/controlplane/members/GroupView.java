@@ -1,5 +1,6 @@
 package io.byssus.controlplane.members;
 
+import com.google.protobuf.ByteString;
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.controlplane.config.ControlPlaneConfig;
 import io.byssus.controlplane.config.Member;
@@ -77,7 +78,10 @@ public final class GroupView {
     }
     file.setForced(file.getForced() && config.forceNewGroup());
     GroupView view = new GroupView(data, applied, file.build());
-    view.save();
+    // A member must be able to start, and report, on a full disk.
+    if (!stored.map(ByteString::copyFrom).equals(Optional.of(view.file.toByteString()))) {
+      view.save();
+    }
     if (file.getForced() && !file.getRecovering()) {
       log.warn(
           "Ignoring force-new-group, which has already taken effect; remove the setting. To force"

@@ -116,7 +116,7 @@ public final class MemberHost implements AutoCloseable {
     leadership = leader;
     recovery =
         new GroupRecovery(view, raft, state, config.backups().store(), clock, System::nanoTime);
-    if (view.file().getRecovering()) {
+    if (view.file().getRecovering() && halt.state().isEmpty()) {
       recovery.begin(describe(), probe);
     }
 

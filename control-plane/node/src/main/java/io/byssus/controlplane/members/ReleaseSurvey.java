@@ -33,6 +33,7 @@ public final class ReleaseSurvey implements AutoCloseable {
   private final Set<String> unprotectedNodes = ConcurrentHashMap.newKeySet();
   private final Set<String> unprotectedMembers = ConcurrentHashMap.newKeySet();
   private final Map<String, DiskUsage> memberDisks = new ConcurrentHashMap<>();
+  private final Map<String, String> haltReasons = new ConcurrentHashMap<>();
   private final Supplier<DiskUsage> ownDisk;
   private final GroupView view;
   private final PeerCredentials credentials;
@@ -86,6 +87,11 @@ public final class ReleaseSurvey implements AutoCloseable {
     return member.getId().equals(view.self().getId())
         ? Optional.of(ownDisk.get())
         : Optional.ofNullable(memberDisks.get(member.getId()));
+  }
+
+  /** Why another member has halted, as of the last call of {@link #releases}. */
+  public Optional<String> haltReason(GroupMember member) {
+    return Optional.ofNullable(haltReasons.get(member.getId()));
   }
 
   /** This member's response to the others. */
@@ -159,6 +165,7 @@ public final class ReleaseSurvey implements AutoCloseable {
                   channel ->
                       ControlPlaneServiceGrpc.newBlockingStub(channel)
                           .describeRelease(DescribeReleaseRequest.getDefaultInstance()));
+      haltReasons.remove(member.getId());
       mark(unprotectedMembers, member.getId(), release.getUnprotected());
       memberDisks.compute(
           member.getId(), (id, old) -> release.hasDisk() ? release.getDisk() : null);
@@ -166,6 +173,12 @@ public final class ReleaseSurvey implements AutoCloseable {
     } catch (ByssusException e) {
       // It is away, or of the first release, which does not know the question.
       memberDisks.remove(member.getId());
+      haltReasons.compute(
+          member.getId(),
+          (id, old) ->
+              e.getCause() instanceof ByssusException response
+                  ? response.metadata().get(ControlPlaneClient.HALTED)
+                  : null);
       return Optional.empty();
     }
   }

@@ -3,6 +3,7 @@ package io.byssus.controlplane.node;
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.clustermap.Pools;
 import io.byssus.controlplane.leader.LeaderTerm;
+import io.byssus.controlplane.log.SharedDiskTask;
 import io.byssus.controlplane.members.GroupView;
 import io.byssus.controlplane.members.ReleaseSurvey;
 import io.byssus.controlplane.placement.NodeReports;
@@ -107,6 +108,9 @@ final class ClusterDescriptions {
               .setUp(leads || alive.contains(member.getId()))
               .setLeader(leads)
               .setUnprotected(survey.isUnprotected(member));
+      if (!described.getUp()) {
+        survey.haltReason(member).ifPresent(described::setHaltReason);
+      }
       survey.disk(member).ifPresent(described::setDisk);
       nodes.add(described.build());
     }
@@ -120,6 +124,8 @@ final class ClusterDescriptions {
             NodeDescription::getNodeId);
     return ListNodesResponse.newBuilder()
         .addAllNodes(page.items())
+        .addAllSharedDisks(
+            request.getPageToken().isEmpty() ? term.task(SharedDiskTask.class).disks() : List.of())
         .setNextPageToken(page.token())
         .build();
   }

@@ -1,30 +1,32 @@
 package io.byssus.controlplane.node;
 
 import io.byssus.controlplane.config.ControlPlaneConfig;
+import io.byssus.controlplane.raft.DiskRecovery;
 import io.byssus.runtime.config.ConfigFile;
 import io.byssus.runtime.node.NodeProcess;
+import io.byssus.runtime.node.NodeRuntime;
 import java.util.function.UnaryOperator;
 
 /** Runs a member of the control plane as a process of its own. */
 public final class ControlPlaneMain {
-  /** The exit code of a process whose vote could not be stored. */
-  static final int VOTE_NOT_STORED = 70;
-
   private ControlPlaneMain() {}
 
-  /**
-   * Returns the exit code of {@link NodeProcess#run}. A process whose vote could not be stored ends
-   * at once with 70.
-   */
+  /** Returns the exit code of {@link NodeProcess#run}. */
   public static int run(ConfigFile file, boolean exitWithStdin) {
-    Runnable halt = () -> Runtime.getRuntime().halt(VOTE_NOT_STORED);
     return NodeProcess.run(
-        "control-plane",
-        exitWithStdin,
-        () -> {
-          ControlPlaneConfig config = file.read(ControlPlaneConfig::read);
-          return node ->
-              new ControlPlaneNode(config, node).startParts(halt, UnaryOperator.identity());
-        });
+        "control-plane", exitWithStdin, () -> assembly(file.read(ControlPlaneConfig::read)));
+  }
+
+  /** Starts the instances of a member inside this JVM; see {@link NodeProcess#embed}. */
+  public static NodeProcess.Starter starter(ControlPlaneConfig config) {
+    NodeRuntime.Assembly assembly = assembly(config);
+    return () -> new NodeRuntime().start(assembly);
+  }
+
+  private static NodeRuntime.Assembly assembly(ControlPlaneConfig config) {
+    DiskRecovery recovery = new DiskRecovery();
+    return node ->
+        new ControlPlaneNode(config, node)
+            .startParts(recovery, node::restart, UnaryOperator.identity());
   }
 }

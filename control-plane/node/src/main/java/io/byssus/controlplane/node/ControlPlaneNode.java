@@ -17,6 +17,7 @@ import io.byssus.controlplane.leader.Leadership;
 import io.byssus.controlplane.log.LogProvisioner;
 import io.byssus.controlplane.log.LogProvisioning;
 import io.byssus.controlplane.log.LogSettingsTask;
+import io.byssus.controlplane.log.SharedDiskTask;
 import io.byssus.controlplane.log.TopicAdmin;
 import io.byssus.controlplane.members.GroupView;
 import io.byssus.controlplane.members.MemberHost;
@@ -30,6 +31,7 @@ import io.byssus.controlplane.pools.ComparisonSchedule;
 import io.byssus.controlplane.pools.PoolService;
 import io.byssus.controlplane.pools.PoolTask;
 import io.byssus.controlplane.pools.RepairTask;
+import io.byssus.controlplane.raft.DiskRecovery;
 import io.byssus.controlplane.raft.GuardedRaftServices;
 import io.byssus.controlplane.raft.HaltSwitch;
 import io.byssus.controlplane.raft.RaftGroup;
@@ -95,30 +97,21 @@ public final class ControlPlaneNode implements AutoCloseable {
   }
 
   /**
-   * Starts a member inside this JVM. Where it has to halt it says so and stays; the JVM goes on.
+   * Starts a member that stays halted after a disk failure, for tests.
    *
-   * @throws IOException where the data directory is in use or another member's, or an address is
-   *     taken
-   */
-  public static ControlPlaneNode start(ControlPlaneConfig config) throws IOException {
-    return start(config, () -> {}, UnaryOperator.identity());
-  }
-
-  /**
-   * Starts a member.
-   *
-   * @param haltProcess is run when a vote could not be stored: ends the process at once
-   * @param disk stands before the storage of term and vote: nothing in a process, faults in tests
+   * @param restart is run when the disk accepts writes again
+   * @param disk wraps the storage of term and vote
    */
   static ControlPlaneNode start(
-      ControlPlaneConfig config, Runnable haltProcess, UnaryOperator<RaftMetaStorage> disk)
+      ControlPlaneConfig config, Runnable restart, UnaryOperator<RaftMetaStorage> disk)
       throws IOException {
     ControlPlaneNode member = new ControlPlaneNode(config, new NodeRuntime());
-    member.node.start(runtime -> member.startParts(haltProcess, disk));
+    member.node.start(runtime -> member.startParts(new DiskRecovery(), restart, disk));
     return member;
   }
 
-  void startParts(Runnable haltProcess, UnaryOperator<RaftMetaStorage> disk) throws IOException {
+  void startParts(DiskRecovery recovery, Runnable restart, UnaryOperator<RaftMetaStorage> disk)
+      throws IOException {
     DataDirectory data = node.openData(config.data());
     MeterRegistry metrics = node.startMetrics("control-plane", config.nodeId(), config.process());
     DiskMeter space = node.measureDisk(config.data());
@@ -140,8 +133,7 @@ public final class ControlPlaneNode implements AutoCloseable {
                 data.resolve(GroupView.RAFT_FOLDER),
                 config.electionTimeout(),
                 state,
-                new GuardedRaftServices(
-                    votes, node.security().credentials(), halt, haltProcess, disk)));
+                new GuardedRaftServices(votes, node.security().credentials(), halt, disk)));
     Leadership leadership =
         new Leadership(group, state, halt, config.lease(), clock, nanos, watches::furthest);
     node.closeAtStop("members", members).start(group, leadership, watches, clock);
@@ -199,6 +191,7 @@ public final class ControlPlaneNode implements AutoCloseable {
             .interval(READINESS_PAUSE)
             .build(() -> followGroup(members))
             .start());
+    node.closeAtStop("disk recovery", recovery.watch(group, halt, restart));
   }
 
   /** Lists all of the leader's work. The resources that it uses outlive the terms. */
@@ -218,6 +211,7 @@ public final class ControlPlaneNode implements AutoCloseable {
     ComparisonSchedule comparisons = new ComparisonSchedule(config.compareEvery());
     comparisons.register(leadership, metrics);
     ReplayerWork.register(leadership, metrics);
+    Optional<Path> storeDirectory = config.backups().store().flatMap(StoreConfig::directory);
     Path buffer = data.resolve("restore-buffer");
     IntSupplier format = () -> releases.commonFormat(state.image());
     Function<LeaderTerm, List<LeaderTask>> tasks =
@@ -240,6 +234,7 @@ public final class ControlPlaneNode implements AutoCloseable {
                     metrics),
                 new LogProvisioning(term, kafka, examiner),
                 new LogSettingsTask(kafka, changedSettings),
+                new SharedDiskTask(kafka, storeDirectory, metrics, nanos),
                 members.task(term),
                 new UpgradeTask(term, releases, config.finishUpgradeAfter()),
                 new OidcKeyTask(term),
@@ -269,7 +264,8 @@ public final class ControlPlaneNode implements AutoCloseable {
       if (halted.reason().isCurableByRestart()) {
         readiness.needsRestart("this member has halted: " + halted);
       } else {
-        readiness.waitingFor("an operator; this member has halted: " + halted);
+        String awaited = halted.reason().awaitsDisk() ? "its disk" : "an operator";
+        readiness.waitingFor(awaited + "; this member has halted: " + halted);
       }
     } else {
       members.waitingFor().ifPresentOrElse(readiness::waitingFor, readiness::ready);

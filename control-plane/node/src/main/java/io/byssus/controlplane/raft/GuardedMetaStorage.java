@@ -13,28 +13,24 @@ import java.util.function.BooleanSupplier;
  * Stores term and vote, or halts the member. JRaft ignores the storage's answer in three places; a
  * member whose vote is in memory alone would give a second one after a restart.
  *
- * <p>Where the halt action returns, as it does in tests, the node is put into its error state, in
- * which it neither asks for votes nor gives any, and the caller gets an exception.
+ * <p>The node is put into its error state, in which it neither requests nor grants votes, and the
+ * caller gets an exception. The {@link HaltFence} discards responses that were in flight.
  */
 final class GuardedMetaStorage implements RaftMetaStorage {
   private final RaftMetaStorage storage;
   private final VoteGate gate;
   private final HaltSwitch halt;
-  private final Runnable haltProcess;
   private NodeImpl node;
 
   /**
    * Guards a storage.
    *
    * @param gate is told what is on disk
-   * @param haltProcess ends the process at once; the last resort that nothing can get around
    */
-  GuardedMetaStorage(
-      RaftMetaStorage storage, VoteGate gate, HaltSwitch halt, Runnable haltProcess) {
+  GuardedMetaStorage(RaftMetaStorage storage, VoteGate gate, HaltSwitch halt) {
     this.storage = storage;
     this.gate = gate;
     this.halt = halt;
-    this.haltProcess = haltProcess;
   }
 
   @Override
@@ -73,12 +69,8 @@ final class GuardedMetaStorage implements RaftMetaStorage {
     } catch (RuntimeException | Error e) {
       cause = e;
     }
-    String message =
-        "Raft election state: "
-            + what
-            + " could not be stored; check the disk of the data directory";
+    String message = what + " could not be stored";
     halt.halt(HaltReason.VOTE_NOT_STORED, message, cause);
-    haltProcess.run();
     node.onError(new RaftException(ErrorType.ERROR_TYPE_META, RaftError.EIO, "%s", message));
     throw new IllegalStateException(message, cause);
   }

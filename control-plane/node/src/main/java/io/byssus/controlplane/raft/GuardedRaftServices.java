@@ -19,10 +19,9 @@ public final class GuardedRaftServices extends DefaultJRaftServiceFactory {
   private final VoteGate gate;
   private final PeerCredentials credentials;
   private final HaltSwitch halt;
-  private final Runnable haltProcess;
   private final UnaryOperator<RaftMetaStorage> disk;
   private final FollowerResponses responses = new FollowerResponses();
-  private volatile LogStorage log;
+  private volatile GuardedLogStorage log;
 
   /**
    * Guards the parts.
@@ -34,12 +33,10 @@ public final class GuardedRaftServices extends DefaultJRaftServiceFactory {
       VoteGate gate,
       PeerCredentials credentials,
       HaltSwitch halt,
-      Runnable haltProcess,
       UnaryOperator<RaftMetaStorage> disk) {
     this.gate = gate;
     this.credentials = credentials;
     this.halt = halt;
-    this.haltProcess = haltProcess;
     this.disk = disk;
   }
 
@@ -49,6 +46,14 @@ public final class GuardedRaftServices extends DefaultJRaftServiceFactory {
 
   PeerCredentials credentials() {
     return credentials;
+  }
+
+  HaltSwitch halt() {
+    return halt;
+  }
+
+  boolean hasOpenedLog() {
+    return log != null && log.isLoaded();
   }
 
   FollowerResponses responses() {
@@ -66,13 +71,13 @@ public final class GuardedRaftServices extends DefaultJRaftServiceFactory {
 
   @Override
   public LogStorage createLogStorage(String uri, RaftOptions options) {
-    log = new GuardedLogStorage(uri, options);
+    log = new GuardedLogStorage(uri, options, halt);
     return log;
   }
 
   @Override
   public RaftMetaStorage createRaftMetaStorage(String uri, RaftOptions options) {
     RaftMetaStorage storage = super.createRaftMetaStorage(uri, options);
-    return new GuardedMetaStorage(disk.apply(storage), gate, halt, haltProcess);
+    return new GuardedMetaStorage(disk.apply(storage), gate, halt);
   }
 }

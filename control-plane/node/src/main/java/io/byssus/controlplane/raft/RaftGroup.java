@@ -2,9 +2,10 @@ package io.byssus.controlplane.raft;
 
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Node;
-import com.alipay.sofa.jraft.RaftGroupService;
+import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
@@ -59,7 +60,8 @@ public final class RaftGroup implements AutoCloseable {
   private final ReplicatedState state;
   private final GuardedRaftServices services;
   private final ExecutorService rpcThreads;
-  private final RaftGroupService service;
+  private final Path directory;
+  private final RpcServer server;
   private final Node node;
 
   private RaftGroup(
@@ -68,14 +70,16 @@ public final class RaftGroup implements AutoCloseable {
       ReplicatedState state,
       GuardedRaftServices services,
       ExecutorService rpcThreads,
-      RaftGroupService service) {
+      Path directory,
+      RpcServer server) {
     this.self = self;
     this.members = members;
     this.state = state;
     this.services = services;
     this.rpcThreads = rpcThreads;
-    this.service = service;
-    this.node = service.start();
+    this.directory = directory;
+    this.server = server;
+    this.node = new NodeImpl(GROUP, peer(self));
   }
 
   /** A member's identity in JRaft. */
@@ -85,7 +89,8 @@ public final class RaftGroup implements AutoCloseable {
   }
 
   /**
-   * Joins the group: recovers what is on disk, and takes part.
+   * Joins the group: recovers what is on disk, and takes part. If the disk refuses writes, the
+   * member is halted instead.
    *
    * @param members the current members
    * @param listen where the other members reach this one
@@ -103,19 +108,55 @@ public final class RaftGroup implements AutoCloseable {
       ReplicatedState state,
       GuardedRaftServices services)
       throws IOException {
-    Files.createDirectories(directory);
     NodeOptions options = options(founders, directory, electionTimeout, state, services);
     ExecutorService rpcThreads = Threads.pool("raft-rpc", RPC_THREADS, RPC_QUEUE);
-    RpcServer server = VoteGatedRpcFactory.instance().server(listen, security);
+    RpcServer server = VoteGatedRpcFactory.instance().server(listen, security, services.halt());
     RaftRpcServerFactory.addRaftRequestProcessors(server, rpcThreads, rpcThreads);
-    RaftGroupService service = new RaftGroupService(GROUP, peer(self), options, server);
+    var group = new RaftGroup(self, members, state, services, rpcThreads, directory, server);
     try {
-      return new RaftGroup(self, members, state, services, rpcThreads, service);
-    } catch (RuntimeException | Error e) {
-      service.shutdown();
-      rpcThreads.shutdownNow();
-      throw new IOException("Raft cannot start in " + directory + " at " + listen + ": " + e, e);
+      if (group.acceptsWrites()) {
+        group.start(options);
+      }
+    } catch (IOException | RuntimeException | Error e) {
+      group.abandon();
+      if (group.acceptsWrites()) {
+        throw new IOException("Raft cannot start in " + directory + " at " + listen + ": " + e, e);
+      }
     }
+    return group;
+  }
+
+  /** Halts the member if it returns false. */
+  private boolean acceptsWrites() {
+    HaltSwitch halt = services.halt();
+    if (halt.state().isEmpty() && DiskRecovery.problem(directory).isPresent()) {
+      halt.halt(HaltReason.DISK_FAILED, "Raft could not start", null);
+    }
+    return halt.state().filter(halted -> halted.reason().awaitsDisk()).isEmpty();
+  }
+
+  /** JRaft's {@code RaftGroupService} would keep the log locked after a failed start. */
+  private void start(NodeOptions options) throws IOException {
+    for (String folder : List.of(options.getLogUri(), options.getRaftMetaUri())) {
+      Files.createDirectories(Path.of(folder));
+    }
+    NodeManager.getInstance().addAddress(peer(self).getEndpoint());
+    if (!node.init(options)) {
+      throw new IOException("its files cannot be opened; see the log");
+    }
+    server.init(null);
+  }
+
+  private void abandon() {
+    try {
+      close();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  Path directory() {
+    return directory;
   }
 
   private static NodeOptions options(
@@ -278,14 +319,19 @@ public final class RaftGroup implements AutoCloseable {
 
   /** Takes part no more, as a member that has halted must; does not wait for the end of it. */
   public void leave() {
-    node.shutdown();
+    // JRaft would wait forever for the thread of a log that it never opened.
+    if (services.hasOpenedLog()) {
+      node.shutdown();
+    }
   }
 
   /** Leaves; a leader hands over first. */
   @Override
   public void close() throws InterruptedException {
-    service.shutdown();
-    service.join();
+    server.shutdown();
+    leave();
+    NodeManager.getInstance().removeAddress(peer(self).getEndpoint());
+    node.join();
     rpcThreads.shutdownNow();
   }
 }

@@ -258,7 +258,14 @@ public final class ReplicatedState extends StateMachineAdapter implements Watche
 
   @Override
   public void onError(RaftException error) {
-    halt.halt(HaltReason.RAFT_FAILED, error.getType() + ": " + error.getStatus(), error);
+    // Of the log's errors, only those of reads arrive here first.
+    HaltReason reason =
+        switch (error.getType()) {
+          case ERROR_TYPE_META -> HaltReason.VOTE_NOT_STORED;
+          case ERROR_TYPE_SNAPSHOT -> HaltReason.DISK_FAILED;
+          default -> HaltReason.RAFT_FAILED;
+        };
+    halt.halt(reason, error.getType() + ": " + error.getStatus(), error);
     tellLeadership(0);
   }
 }

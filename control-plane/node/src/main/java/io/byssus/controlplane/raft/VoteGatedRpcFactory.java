@@ -91,13 +91,14 @@ public final class VoteGatedRpcFactory extends GrpcRaftRpcFactory {
   }
 
   /** Creates a member's server, which admits only control-plane certificates if TLS is enforced. */
-  RpcServer server(HostPort listen, NodeSecurity security) {
+  RpcServer server(HostPort listen, NodeSecurity security, HaltSwitch halt) {
     MutableHandlerRegistry handlers = new MutableHandlerRegistry();
     NettyServerBuilder server =
         security
             .serverFor(
                 CertificateRole.CONTROL_PLANE, new InetSocketAddress(listen.host(), listen.port()))
             .fallbackHandlerRegistry(handlers)
+            .intercept(new HaltFence(halt))
             .directExecutor()
             .maxInboundMessageSize(MAX_MESSAGE_BYTES);
     // A RaftClient sends keep-alive pings.

@@ -7,13 +7,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.byssus.clustermap.ControlPlaneClient;
 import io.byssus.clustermap.PeerCredentials;
 import io.byssus.model.ByssusException;
+import io.byssus.model.Formats;
 import io.byssus.ports.FreePorts;
 import io.byssus.proto.admin.v1.AdminServiceGrpc;
 import io.byssus.proto.admin.v1.ListNodesRequest;
 import io.byssus.proto.admin.v1.NodeDescription;
+import io.byssus.proto.internal.v1.ControlPlaneServiceGrpc;
+import io.byssus.proto.internal.v1.RegisterNodeRequest;
+import io.byssus.testkit.SmallDisk;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -79,13 +84,80 @@ final class ControlPlaneProcessTest {
   }
 
   @Test
-  void aVoteThatCannotBeStoredEndsTheProcessAtOnce() throws Exception {
+  void aVoteThatCannotBeStoredHaltsTheMemberUntilItCanBe() throws Exception {
     // A directory where JRaft wants to write the file that it then renames.
-    Files.createDirectories(directory.resolve("data/raft/meta/raft_meta.tmp"));
+    Path obstacle = Files.createDirectories(directory.resolve("data/raft/meta/raft_meta.tmp"));
     start("halt");
-    assertTrue(process.waitFor(1, TimeUnit.MINUTES), "it still runs");
-    assertEquals(ControlPlaneMain.VOTE_NOT_STORED, process.exitValue());
-    assertTrue(Files.readString(output).contains("VOTE_NOT_STORED"), Files.readString(output));
+    try (ControlPlaneClient client =
+        new ControlPlaneClient(List.of("127.0.0.1:" + grpcPort), PeerCredentials.PLAINTEXT)) {
+      // The disk accepts other writes, so the member tries again and again.
+      await()
+          .atMost(Duration.ofMinutes(2))
+          .until(
+              () ->
+                  Files.readString(output).split("has halted: reason=VOTE_NOT_STORED", -1).length
+                      > 2);
+      Files.delete(obstacle);
+      assertTrue(nodes(client).get(0).getLeader());
+    }
+  }
+
+  @Test
+  void theOnlyMemberNamesItsFullDiskAndResumesAlsoIfItStartsOnIt() throws Exception {
+    try (SmallDisk disk = SmallDisk.mount(directory.resolve("data"), 32);
+        ControlPlaneClient client =
+            new ControlPlaneClient(List.of("127.0.0.1:" + grpcPort), PeerCredentials.PLAINTEXT)) {
+      start("first");
+      nodes(client);
+      disk.fill();
+      List<String> acknowledged = new ArrayList<>(List.of("cp-1"));
+      await()
+          .atMost(Duration.ofMinutes(2))
+          .until(
+              () -> register(client, acknowledged),
+              error -> error.contains("the Raft log could not be written") && isNamed(error, disk));
+
+      disk.free();
+      assertTrue(ids(client).containsAll(acknowledged));
+      assertEquals("", register(client, acknowledged));
+      assertTrue(process.isAlive());
+
+      process.destroyForcibly().waitFor();
+      disk.fill();
+      start("second");
+      await()
+          .atMost(Duration.ofMinutes(2))
+          .until(() -> register(client, acknowledged), error -> isNamed(error, disk));
+      disk.free();
+      assertTrue(ids(client).containsAll(acknowledged));
+    }
+  }
+
+  private static boolean isNamed(String error, SmallDisk disk) {
+    return error.contains("DISK_FAILED") && error.contains(disk.path() + " is full");
+  }
+
+  private List<String> ids(ControlPlaneClient client) throws Exception {
+    return nodes(client).stream().map(NodeDescription::getNodeId).toList();
+  }
+
+  /** Adds an entry to the Raft log, and returns the error or an empty string. */
+  private static String register(ControlPlaneClient client, List<String> acknowledged) {
+    String id = "s" + acknowledged.size();
+    var request =
+        RegisterNodeRequest.newBuilder()
+            .setNode(GroupSteps.server(id, id))
+            .setHighestFormat(Formats.HIGHEST);
+    try {
+      client.call(
+          Duration.ofSeconds(5),
+          channel ->
+              ControlPlaneServiceGrpc.newBlockingStub(channel).registerNode(request.build()));
+      acknowledged.add(id);
+      return "";
+    } catch (ByssusException e) {
+      return e.getMessage();
+    }
   }
 
   @Test

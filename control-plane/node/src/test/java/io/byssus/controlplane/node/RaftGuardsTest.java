@@ -76,16 +76,22 @@ final class RaftGuardsTest {
     Files.delete(snapshots());
     Path obstacle = Files.createFile(snapshots());
     assertThrows(ExecutionException.class, node.group().snapshot()::get);
-    HttpResponse<String> failed = livenessAfterHalt(node);
-    assertEquals(503, failed.statusCode());
-    assertTrue(failed.body().contains("RAFT_FAILED"), failed.body());
+    assertEquals(200, livenessAfterHalt(node).statusCode());
+    assertEquals(HaltReason.DISK_FAILED, node.halted().state().orElseThrow().reason());
 
     group.stop(0);
     Files.delete(obstacle);
     ControlPlaneNode restarted = group.startAll().node(0);
     register(restarted, "s2").get().accepted();
-    restarted.halted().halt(HaltReason.CHANGES_LOST, "planted by the test", null);
-    assertEquals(200, livenessAfterHalt(restarted).statusCode());
+    restarted.halted().halt(HaltReason.RAFT_FAILED, "planted by the test", null);
+    HttpResponse<String> failed = livenessAfterHalt(restarted);
+    assertEquals(503, failed.statusCode());
+    assertTrue(failed.body().contains("RAFT_FAILED"), failed.body());
+
+    group.stop(0);
+    ControlPlaneNode last = group.startAll().node(0);
+    last.halted().halt(HaltReason.CHANGES_LOST, "planted by the test", null);
+    assertEquals(200, livenessAfterHalt(last).statusCode());
   }
 
   @Test

@@ -52,7 +52,7 @@ final class VoteStorageTest {
   }
 
   @Test
-  void aMemberThatCannotStoreItsVoteForAnotherEndsItsProcessAndDoesNotVote() throws Exception {
+  void aMemberThatCannotStoreItsVoteForAnotherHaltsAndDoesNotVote() throws Exception {
     AtomicInteger halts = new AtomicInteger();
     try (TestGroup group = new TestGroup(directory, 3, "127.0.0.1:1")) {
       var candidate = RaftGroup.peer(group.member(0).founder());

@@ -72,7 +72,6 @@ final class GuardedLogStorageTest {
             new VoteGate(SELF),
             PeerCredentials.PLAINTEXT,
             new HaltSwitch(),
-            () -> {},
             UnaryOperator.identity());
     LogStorageOptions options = new LogStorageOptions();
     options.setGroupId(RaftGroup.GROUP);

@@ -87,7 +87,7 @@ final class VoteGatedRpcClientTest {
     NodeOptions options = new NodeOptions();
     options.setServiceFactory(
         new GuardedRaftServices(
-            gate, PeerCredentials.PLAINTEXT, new HaltSwitch(), () -> {}, UnaryOperator.identity()));
+            gate, PeerCredentials.PLAINTEXT, new HaltSwitch(), UnaryOperator.identity()));
     var factory = RpcFactoryHelper.rpcFactory();
     assertInstanceOf(VoteGatedRpcFactory.class, factory);
     assertInstanceOf(

@@ -263,6 +263,11 @@ public final class NodeRuntime implements AutoCloseable {
     return metricsAddress;
   }
 
+  /** Stops the node, after which {@link NodeProcess} starts a new instance. Returns at once. */
+  public void restart() {
+    lifecycle.beginAnew();
+  }
+
   ProcessLifecycle lifecycle() {
     return lifecycle;
   }
