@@ -84,7 +84,7 @@ final class FullDisksTest {
   void aServerOfAnEarlierReleaseHasRoom() {
     seat.hear(report("a").setWritableBytes(0));
     seat.hear(report("b").setWritableBytes(0));
-    seat.hear(report("b"));
+    seat.board.heard("b", report("").build(), true);
     assertEquals(List.of(), refusing());
   }
 

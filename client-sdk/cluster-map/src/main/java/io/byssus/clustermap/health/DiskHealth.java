@@ -23,7 +23,8 @@ import java.util.stream.Collectors;
 public final class DiskHealth {
   /** The next step if a server lacks disk space. */
   public static final String SERVER_REMEDY =
-      "free space, enlarge the disk or add servers: see docs/operations/disks.md";
+      "free space ('byssus admin space' shows what uses it), enlarge the disk or add servers: see"
+          + " docs/operations/disks.md";
 
   private static final String REMEDY =
       "free space or enlarge the disk: see docs/operations/disks.md";
