@@ -53,9 +53,9 @@ public final class BatchedCalls implements ServerInterceptor {
       return call;
     }
     Criticality criticality = CallCriticality.current();
-    boolean refused =
-        open > CallCriticality.share(criticality, maxCalls) && !callers.spares(caller, criticality);
-    return new BusyCall(call, refused, refused ? () -> {} : callers.add(caller));
+    boolean beyond = open > CallCriticality.share(criticality, maxCalls);
+    boolean refused = beyond && !callers.spares(caller, criticality);
+    return new BusyCall(call, refused, refused ? () -> {} : callers.add(caller, beyond));
   }
 
   /** Throws OVERLOADED if too many calls were open for this result of {@link #open}. */

@@ -22,7 +22,9 @@ import javax.net.ssl.SSLSession;
 final class BusyCallers {
   private final int maxCalls;
   private final Map<Object, Integer> counts = new HashMap<>();
-  private int total;
+
+  /** The open calls that were admitted beyond the limit. */
+  private int spared;
 
   BusyCallers(int maxCalls) {
     this.maxCalls = maxCalls;
@@ -55,23 +57,23 @@ final class BusyCallers {
   synchronized boolean spares(Object caller, Criticality criticality) {
     return criticality != Criticality.SHEDDABLE
         && counts.getOrDefault(caller, 0) < maxCalls / 8
-        && total < maxCalls / 4 * 3;
+        && spared < maxCalls / 4;
   }
 
   /** Counts an admitted call until the result is run for the first time. */
-  synchronized Runnable add(Object caller) {
+  synchronized Runnable add(Object caller, boolean beyondLimit) {
     counts.merge(caller, 1, Integer::sum);
-    total++;
+    spared += beyondLimit ? 1 : 0;
     var ended = new AtomicBoolean();
     return () -> {
       if (!ended.getAndSet(true)) {
-        remove(caller);
+        remove(caller, beyondLimit);
       }
     };
   }
 
-  private synchronized void remove(Object caller) {
+  private synchronized void remove(Object caller, boolean beyondLimit) {
     counts.compute(caller, (same, count) -> count == 1 ? null : count - 1);
-    total--;
+    spared -= beyondLimit ? 1 : 0;
   }
 }

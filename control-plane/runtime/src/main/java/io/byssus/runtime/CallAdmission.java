@@ -117,7 +117,8 @@ final class CallAdmission implements ServerCallExecutorSupplier, ServerIntercept
 
   private <Q, R> ServerCallHandler<Q, R> counted(ServerCallHandler<Q, R> next) {
     return (call, headers) -> {
-      Runnable ended = busyCallers.add(BusyCallers.claimedBy(call, headers));
+      boolean beyond = metrics.openFinite() > mostCalls(false, CallCriticality.of(headers));
+      Runnable ended = busyCallers.add(BusyCallers.claimedBy(call, headers), beyond);
       // gRPC cancels a call's context when the call ends in any way.
       Context.current().addListener(context -> ended.run(), Runnable::run);
       return next.startCall(call, headers);
