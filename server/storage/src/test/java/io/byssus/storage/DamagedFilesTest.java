@@ -33,10 +33,12 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Damage to any file of a shard is either reported or harmless, but never changes a result. */
+@Tag("random")
 class DamagedFilesTest {
   private static final int KEYS = 120;
 
