@@ -1,6 +1,7 @@
 package io.byssus.controlplane.backups;
 
 import io.byssus.controlplane.leader.LeaderTerm;
+import io.byssus.controlplane.leader.ShardProblems;
 import io.byssus.controlplane.state.BackupRules;
 import io.byssus.controlplane.state.Catalog;
 import io.byssus.controlplane.state.ComparisonRules;

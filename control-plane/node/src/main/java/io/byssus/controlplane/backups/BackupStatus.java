@@ -1,6 +1,7 @@
 package io.byssus.controlplane.backups;
 
 import io.byssus.clustermap.Lineage;
+import io.byssus.controlplane.leader.ShardProblems;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.DefinitionRecovery;
 import io.byssus.controlplane.state.FloorPlanner.Hold;

@@ -4,6 +4,7 @@ import io.byssus.controlplane.backups.ClusterLog.Presence;
 import io.byssus.controlplane.backups.OriginPlanner.Choice;
 import io.byssus.controlplane.backups.OriginPlanner.Take;
 import io.byssus.controlplane.leader.LeaderTerm;
+import io.byssus.controlplane.leader.ShardProblems;
 import io.byssus.controlplane.log.LogProvisioner;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.DefinitionRecovery;

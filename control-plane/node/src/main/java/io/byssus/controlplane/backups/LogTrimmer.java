@@ -2,6 +2,7 @@ package io.byssus.controlplane.backups;
 
 import io.byssus.controlplane.backups.LogReader.Head;
 import io.byssus.controlplane.leader.LeaderTerm;
+import io.byssus.controlplane.leader.ShardProblems;
 import io.byssus.controlplane.log.LogProvisioner;
 import io.byssus.controlplane.shards.ShardPlacement;
 import io.byssus.controlplane.state.Catalog;

@@ -7,6 +7,7 @@ import io.byssus.controlplane.backups.LogReader.Place;
 import io.byssus.controlplane.backups.OriginPlanner.Choice;
 import io.byssus.controlplane.backups.OriginPlanner.Source;
 import io.byssus.controlplane.leader.LeaderTerm;
+import io.byssus.controlplane.leader.ShardProblems;
 import io.byssus.controlplane.shards.ShardPlacement;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.FloorPlanner;

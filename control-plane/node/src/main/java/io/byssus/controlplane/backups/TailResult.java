@@ -1,5 +1,6 @@
 package io.byssus.controlplane.backups;
 
+import io.byssus.controlplane.leader.ShardProblems;
 import io.byssus.controlplane.state.ReplayedBackup;
 import io.byssus.proto.admin.v1.LogReplay;
 import io.byssus.proto.internal.v1.BackupFile;

@@ -2,9 +2,9 @@ package io.byssus.controlplane.pools;
 
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.clustermap.Pools;
-import io.byssus.controlplane.backups.ShardProblems;
 import io.byssus.controlplane.leader.LeaderTerm;
 import io.byssus.controlplane.leader.Leadership;
+import io.byssus.controlplane.leader.ShardProblems;
 import io.byssus.controlplane.placement.NodeReports;
 import io.byssus.controlplane.state.ComparisonRules;
 import io.byssus.controlplane.state.ControlPlaneState;

@@ -1,4 +1,4 @@
-package io.byssus.controlplane.backups;
+package io.byssus.controlplane.leader;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
