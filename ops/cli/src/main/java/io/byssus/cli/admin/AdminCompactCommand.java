@@ -12,15 +12,15 @@ import io.byssus.client.ByssusClient;
 import io.byssus.client.space.NamespaceSpace;
 import io.byssus.client.space.ServerSpace;
 import io.byssus.client.space.SpaceUsage;
-import io.byssus.clustermap.Backoff;
 import io.byssus.model.ByteCount;
+import io.byssus.runtime.Await;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -36,6 +36,9 @@ import picocli.CommandLine.Parameters;
     },
     footer = {"", "Examples:", "  byssus admin compact prices", "  byssus admin compact --yes"})
 final class AdminCompactCommand extends ClientCommand {
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration REPORT_INTERVAL = Duration.ofSeconds(30);
+
   @Mixin private Output output;
   @Mixin private Confirmation confirmation;
 
@@ -90,22 +93,23 @@ final class AdminCompactCommand extends ClientCommand {
 
   private SpaceUsage awaitEnd(ByssusClient client) throws InterruptedException {
     StatusPoll poll = new StatusPoll(streams.err());
-    Backoff pauses = Backoff.withoutJitter(Duration.ofMillis(250), Duration.ofSeconds(4));
-    long reportNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+    AtomicInteger pending = new AtomicInteger();
     while (true) {
-      TimeUnit.NANOSECONDS.sleep(pauses.nextNanos());
-      Optional<SpaceUsage> usage = poll.call(client.space()::usage);
-      if (usage.isEmpty()) {
-        continue;
+      Optional<SpaceUsage> ended =
+          Await.present(
+              REPORT_INTERVAL,
+              POLL_INTERVAL,
+              () ->
+                  poll.call(client.space()::usage)
+                      .filter(usage -> pending.updateAndGet(last -> pending(usage)) == 0));
+      if (ended.isPresent()) {
+        return ended.get();
       }
-      int pending = usage.get().servers().stream().mapToInt(ServerSpace::pendingCompactions).sum();
-      if (pending == 0) {
-        return usage.get();
-      }
-      if (System.nanoTime() - reportNanos > 0) {
-        streams.err().println(pending + " replica(s) are being compacted, or must catch up first");
-        reportNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-      }
+      streams.err().println(pending + " replica(s) are being compacted, or must catch up first");
     }
+  }
+
+  private static int pending(SpaceUsage usage) {
+    return usage.servers().stream().mapToInt(ServerSpace::pendingCompactions).sum();
   }
 }

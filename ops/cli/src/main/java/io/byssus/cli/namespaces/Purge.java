@@ -11,9 +11,11 @@ import io.byssus.cli.text.SpaceText;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.space.NamespaceSpace;
 import io.byssus.model.ByteCount;
+import io.byssus.runtime.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** Purges namespaces, waits a short time for their removal, and reports what it has freed. */
 record Purge(ByssusClient client, Streams streams, Output output) {
@@ -56,16 +58,17 @@ record Purge(ByssusClient client, Streams streams, Output output) {
   private List<NamespaceSpace> awaitRemoval(Set<Integer> ids, List<NamespaceSpace> before)
       throws InterruptedException {
     StatusPoll poll = new StatusPoll(streams.err());
-    long deadline = System.nanoTime() + WAIT.toNanos();
-    List<NamespaceSpace> left = before;
-    while (!left.isEmpty() && System.nanoTime() - deadline < 0) {
-      Thread.sleep(POLL_INTERVAL.toMillis());
-      left =
+    AtomicReference<List<NamespaceSpace>> left = new AtomicReference<>(before);
+    Await.until(
+        WAIT,
+        POLL_INTERVAL,
+        () -> {
           poll.call(client.space()::usage)
               .map(
                   now -> now.namespaces().stream().filter(each -> ids.contains(each.id())).toList())
-              .orElse(left);
-    }
-    return left;
+              .ifPresent(left::set);
+          return left.get().isEmpty();
+        });
+    return left.get();
   }
 }
