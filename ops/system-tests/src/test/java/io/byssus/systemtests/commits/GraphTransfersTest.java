@@ -233,18 +233,22 @@ final class GraphTransfersTest {
         () -> assertFalse(control.falseNotifications().isEmpty(), "'row' must notify falsely"));
   }
 
-  /** Ignores the store's log, which has ticks, and Kafka's own topics, which record rebalances. */
+  /**
+   * Waits for a period without records, because timers and the start of sleep still write some
+   * after the last commit. Ignores the store's log, which has ticks, and Kafka's own topics.
+   */
   private Set<TopicPartition> partitionsThatKeepGrowing(Duration idle) throws InterruptedException {
     Predicate<String> topics =
         topic -> !topic.startsWith("__") && !topic.equals(TestCluster.WAL_TOPIC);
     return Await.value(
-        idle.plusMinutes(1),
+        idle.multipliedBy(6).plusMinutes(1),
         Duration.ofMillis(1),
         () -> {
           Map<TopicPartition, Long> before = consumer.ends(topics);
           Await.pause(idle);
           Map<TopicPartition, Long> after = consumer.ends(topics);
           after.entrySet().removeAll(before.entrySet());
+          print("partitions that have grown: " + after.keySet());
           return after.keySet();
         },
         Set::isEmpty);
