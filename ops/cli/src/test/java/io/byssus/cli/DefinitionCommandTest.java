@@ -201,8 +201,9 @@ class DefinitionCommandTest {
 
   @Test
   void waitingIncludesTheHandoverOfAWebhook() {
+    var part = PartStatus.newBuilder().setRole(PartStatus.Role.SHARE);
     dispatcher.definitions.servingReport =
-        PartStatus.newBuilder().setReason(PartStatus.Reason.AWAITING_HANDOVER).build();
+        part.setReason(PartStatus.Reason.AWAITING_HANDOVER).build();
     run(4, "apply --wait 1ms -f " + shop);
     assertTrue(command.errors().contains("shop waits for its handover"), command::errors);
   }
