@@ -79,6 +79,9 @@ public final class ShardRescue {
         throw new ReplayHaltedException(
             HaltReason.LOG_NOT_OURS, "the data in " + directory + " is not that of " + identity);
       }
+      // Otherwise the next flush would reset the position in the FlushMark.
+      byte[] header = store.get(ShardKeys.HEADER);
+      store.files().written(header == null ? ShardHeader.EMPTY : ShardHeader.decode(header));
       discard(store);
       store.compactor().remove(doomed, compaction);
       compacted.forEach(id -> store.compactor().compact(id, compaction));

@@ -215,6 +215,22 @@ class ShardRescueTest {
   }
 
   @Test
+  void theFlushMarkKeepsItsPosition() throws IOException {
+    open();
+    put(BULK, 1);
+    replayAndFlush();
+    shard.close();
+
+    new ShardRescue(home(), TestShard.IDENTITY, node, Set.of(BULK), Set.of(0))
+        .start(Runnable::run)
+        .join();
+
+    FlushMark mark = FlushMark.read(home()).orElseThrow();
+    assertEquals(shard.appliedPosition(), mark.position());
+    assertEquals(shard.leaderEpoch(), mark.leaderEpoch());
+  }
+
+  @Test
   void theDataOfAnotherClusterIsNotDiscarded() {
     open();
     put(BULK, 1);
