@@ -65,6 +65,11 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
+  /** Whether a directory has been opened before, unlike an empty mount point. */
+  public static boolean exists(Path path) {
+    return Files.exists(path.resolve(INSTANCE_ID));
+  }
+
   /** Where it is. */
   public Path path() {
     return path;

@@ -3,6 +3,7 @@ package io.byssus.controlplane.raft;
 import io.byssus.clustermap.Backoff;
 import io.byssus.clustermap.Threads;
 import io.byssus.runtime.Await;
+import io.byssus.runtime.DataDirectory;
 import io.byssus.runtime.WriteProbe;
 import java.io.File;
 import java.nio.file.Path;
@@ -34,6 +35,19 @@ public final class DiskRecovery {
     File[] logs = raftDirectory.resolve("log").toFile().listFiles((in, of) -> of.endsWith(".log"));
     long logBytes = Stream.ofNullable(logs).flatMap(Stream::of).mapToLong(File::length).sum();
     return WriteProbe.problem(raftDirectory.getParent(), RESERVE_BYTES + logBytes);
+  }
+
+  /**
+   * As {@link #problem}, for a member that has halted. If its disk was unmounted, it must not start
+   * on the disk below, without its vote and its log.
+   */
+  static Optional<String> restartProblem(Path raftDirectory) {
+    Path data = raftDirectory.getParent();
+    return DataDirectory.exists(data)
+        ? problem(raftDirectory)
+        : Optional.of(
+            "the files in %s are missing (mount the disk again, or restart the process if they are lost)"
+                .formatted(data));
   }
 
   /** Runs {@code restart} once, when the member has halted and its disk accepts writes again. */
@@ -69,7 +83,7 @@ public final class DiskRecovery {
         Await.FOREVER,
         PROBE_INTERVAL,
         () -> {
-          Optional<String> problem = problem(group.directory());
+          Optional<String> problem = restartProblem(group.directory());
           halt.explain(
               problem.orElse("check the files in " + group.directory())
                   + "; it resumes by itself when the disk accepts writes");
