@@ -17,8 +17,10 @@ import io.byssus.clustermap.PeerCredentials;
 import io.byssus.ports.FreePorts;
 import io.byssus.runtime.access.NodeSecurity;
 import io.byssus.runtime.config.HostPort;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("integration")
 final class HaltFenceTest {
   private static final long FAILING_TERM = 2;
 
