@@ -82,10 +82,14 @@ public final class ShardSpace {
     return Sets.intersection(discarded, namespaces.get());
   }
 
+  /** The namespaces whose drop the shard has applied. */
+  public Set<Integer> dropped() {
+    return uses.during(() -> NamespaceTable.ids(store, ShardKeys.DROPPED_PREFIX));
+  }
+
   /** Whether each of the namespaces is dropped or discarded, so that nothing of it is stored. */
   public boolean excludes(Set<Integer> namespaceIds) {
-    Set<Integer> dropped = uses.during(() -> NamespaceTable.ids(store, ShardKeys.DROPPED_PREFIX));
-    return Sets.union(dropped, discarded).containsAll(namespaceIds);
+    return Sets.union(dropped(), discarded).containsAll(namespaceIds);
   }
 
   /** Starts to compact a namespace that exceeds its byte quota, at a low priority. */

@@ -159,13 +159,27 @@ final class NamespaceRestore {
       if (request.at().isPresent()) {
         replay(cluster, shard, copy, request.at().get());
       }
-      if (copy.space().discarded().contains(request.namespaceId())) {
-        throw new ByssusException(
-            ErrorCode.BACKUP_DAMAGED,
-            "the snapshot of shard %d was taken after namespace '%s' was purged; restore an earlier backup"
-                .formatted(shard, request.namespace()));
-      }
+      requireRecords(request, shard, copy);
       writer.write(shard, copy);
+    }
+  }
+
+  /**
+   * Refuses a copy from which the namespace was removed. The control plane cannot rule this out,
+   * because it dates a deletion by its own clock, and Kafka dates the drop.
+   */
+  static void requireRecords(RestoreRequest request, int shard, Shard copy) {
+    if (copy.space().discarded().contains(request.namespaceId())) {
+      throw new ByssusException(
+          ErrorCode.BACKUP_DAMAGED,
+          "the snapshot of shard %d was taken after namespace '%s' was purged; restore an earlier backup"
+              .formatted(shard, request.namespace()));
+    }
+    if (copy.space().dropped().contains(request.namespaceId())) {
+      throw new ByssusException(
+          ErrorCode.NAMESPACE_NOT_FOUND,
+          "shard %d had already removed namespace '%s' in the state %s; restore an earlier time or backup"
+              .formatted(shard, request.namespace(), request.source()));
     }
   }
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.byssus.model.ByssusException;
 import io.byssus.proto.log.v1.IncarnationStart;
 import io.byssus.proto.log.v1.LogRecord;
+import io.byssus.proto.log.v1.NamespaceDrop;
 import io.byssus.proto.log.v1.Tick;
 import io.byssus.storage.NodeStorage;
 import io.byssus.storage.Shard;
@@ -16,6 +17,7 @@ import io.byssus.wal.LogEntry;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -97,6 +99,25 @@ class TimedReplayTest {
     replay.logRefused("the topic was recreated");
 
     assertFails("LOG_NOT_OURS: the topic was recreated");
+  }
+
+  @Test
+  void aRestoreRefusesACopyThatHasAppliedTheDropOfItsNamespace() throws Exception {
+    LogRecord.Builder drop =
+        LogRecord.newBuilder()
+            .setNamespaceId(7)
+            .setNamespaceDrop(NamespaceDrop.getDefaultInstance());
+    Optional<Instant> at = Optional.of(Instant.ofEpochMilli(500));
+    var request = new RestoreRequest(1, "ledger", 7, "copy", 8, at, 0, Optional.empty());
+    NamespaceRestore.requireRecords(request, 0, copy);
+
+    replay.apply(List.of(LAST, entry(2, 3, 499, drop), tick(3, 3, 501)));
+    replay.await(step -> {});
+
+    String message =
+        assertThrows(ByssusException.class, () -> NamespaceRestore.requireRecords(request, 0, copy))
+            .getMessage();
+    assertTrue(message.contains("already removed namespace 'ledger'"), message);
   }
 
   private void assertFails(String reason) {
