@@ -7,6 +7,9 @@ public final class HaltAdvice {
   /** In the halt reason of a damaged replica, precedes why the control plane leaves it alone. */
   public static final String NOT_REBUILT = "; it is not rebuilt because ";
 
+  /** Follows {@link #NOT_REBUILT} if the rebuild does not fit on the disk. */
+  public static final String NO_ROOM = "it is waiting for disk space: ";
+
   private HaltAdvice() {}
 
   /** Whether a halt reason, or the error of a read, names a damaged file. */

@@ -7,6 +7,7 @@ import io.byssus.controlplane.placement.PoolViews;
 import io.byssus.controlplane.placement.ServerSpace;
 import io.byssus.controlplane.state.ComparisonRules;
 import io.byssus.controlplane.state.ControlPlaneState;
+import io.byssus.controlplane.state.OperationKind;
 import io.byssus.controlplane.state.PoolReadiness;
 import io.byssus.controlplane.state.StoreOperations;
 import io.byssus.proto.internal.v1.HeartbeatRequest;
@@ -18,6 +19,8 @@ import io.byssus.proto.operations.v1.OperationProgress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Runs a {@code rebuild-replica} operation: waits for a snapshot of another replica, has the server
@@ -38,6 +41,7 @@ final class RebuildCheck implements ReplicaCheck {
   private volatile boolean permitted;
   private volatile boolean setAside;
   private volatile Optional<String> damagedAgain = Optional.empty();
+  private volatile Optional<String> shortage = Optional.empty();
   private volatile String step = "starting";
 
   RebuildCheck(LeaderTerm term, Operation operation, boolean hasStore) {
@@ -88,10 +92,16 @@ final class RebuildCheck implements ReplicaCheck {
 
   private Optional<String> obstacle(
       ControlPlaneState state, ShardAssignment shard, PoolReadiness readiness) {
+    // The old files are kept. Once the server may have set them aside, its reports include both.
+    shortage = permitted ? Optional.empty() : shortage(state);
+    Optional<String> noRoom = shortage.map(why -> "waiting for disk space: " + why);
     if (StoreOperations.recovery(state).isPresent()) {
       return Optional.of("waiting for the recovery of the log");
     }
     if (ComparisonRules.isRepair(operation)) {
+      if (noRoom.isPresent()) {
+        return noRoom;
+      }
       return state
           .catalog()
           .newest(number)
@@ -102,16 +112,26 @@ final class RebuildCheck implements ReplicaCheck {
         .noneMatch(other -> readiness.isReady(number, other) && !Pools.isOutvoted(shard, other))) {
       return Optional.of("waiting for another replica of the serving pool to be ready");
     }
-    // The old files are kept. Once the server may have set them aside, its reports include both.
-    Optional<String> shortage =
-        new ServerSpace(PoolViews.around(state.image(), server), term.reports())
-            .shortage(number, server);
-    if (!permitted && shortage.isPresent()) {
-      return Optional.of("waiting for disk space: " + shortage.get());
+    if (noRoom.isPresent()) {
+      return noRoom;
     }
     return hasStore && ComparisonRules.needsSnapshot(state.catalog(), shard, Map.of(number, server))
         ? Optional.of(NO_SNAPSHOT)
         : Optional.empty();
+  }
+
+  private Optional<String> shortage(ControlPlaneState state) {
+    ServerSpace space = new ServerSpace(PoolViews.around(state.image(), server), term.reports());
+    if (!ComparisonRules.isRepair(operation)) {
+      return space.shortage(number, server);
+    }
+    Set<Integer> ahead =
+        OperationKind.REBUILD_REPLICA.running(state).stream()
+            .filter(other -> other.getId() < operation.getId())
+            .filter(other -> other.getArgumentsOrThrow("node").equals(server))
+            .map(other -> (int) StoreOperations.number(other, "shard"))
+            .collect(Collectors.toSet());
+    return space.repairShortage(number, server, ahead);
   }
 
   @Override
@@ -131,6 +151,9 @@ final class RebuildCheck implements ReplicaCheck {
         if (ComparisonRules.isAutomatic(operation)) {
           response.addAutomaticRebuilds(number);
         }
+      } else if (!setAside) {
+        // The server adds it to the halt reason of a damaged replica, which 'admin status' shows.
+        shortage.ifPresent(why -> response.putWithheldRebuilds(number, HaltAdvice.NO_ROOM + why));
       }
     }
   }

@@ -1,6 +1,7 @@
 package io.byssus.controlplane.placement;
 
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.clustermap.health.HaltAdvice;
 import io.byssus.model.ByteCount;
 import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.proto.admin.v1.ReplicaState;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /**
  * Decides whether a new replica fits on a server's disk, while one plan is made. A server's room is
@@ -62,6 +64,32 @@ public final class ServerSpace {
                 ByteCount.show(bytes(shard)),
                 server,
                 ByteCount.show(Math.max(0, room(server)))));
+  }
+
+  /**
+   * As {@link #shortage(int, String)}, for the successor of a damaged replica, whose files stay. A
+   * damaged replica takes more space only if its rebuild comes first; otherwise two that fit one
+   * after the other would wait for each other. Call it once, on a new instance.
+   *
+   * @param ahead the shards whose rebuilds on this server have started earlier
+   */
+  public Optional<String> repairShortage(int shard, String server, Set<Integer> ahead) {
+    measure();
+    promised.remove(server);
+    for (Node node : image.node(server).stream().toList()) {
+      for (ShardAssignment other : image.shards()) {
+        int number = other.getShard();
+        if (number == shard || !other.getReplicasList().contains(server)) {
+          continue;
+        }
+        if (!HaltAdvice.isDamage(reports.replica(node, number).orElse(NOT_OPEN).getHaltReason())) {
+          promise(node, number);
+        } else if (ahead.contains(number)) {
+          take(number, server);
+        }
+      }
+    }
+    return shortage(shard, server);
   }
 
   /** Why a shard lacks a replica, if that is because no server has room for it. */

@@ -9,6 +9,7 @@ import io.byssus.client.operations.OperationDescription;
 import io.byssus.client.operations.OperationProgress;
 import io.byssus.cluster.NodeRole;
 import io.byssus.cluster.ProcessesConfig;
+import io.byssus.clustermap.health.HaltAdvice;
 import io.byssus.proto.admin.v1.ReplicaDescription;
 import io.byssus.proto.admin.v1.ReplicaState;
 import io.byssus.systemtests.TestCluster;
@@ -198,12 +199,13 @@ final class DiskFaultRun {
 
   private void fill(String server, SmallDisk disk) {
     await(
-        "a replica on " + server + " halts for lack of space",
+        "a replica on " + server + " halts or waits for lack of space",
         () -> {
           disk.fill();
           return replicas()
               .filter(replica -> replica.getNodeId().equals(server))
-              .anyMatch(replica -> replica.getHaltReason().contains("No space left"));
+              .map(ReplicaDescription::getHaltReason)
+              .anyMatch(why -> why.contains("No space left") || why.contains(HaltAdvice.NO_ROOM));
         });
     try {
       disk.free();
