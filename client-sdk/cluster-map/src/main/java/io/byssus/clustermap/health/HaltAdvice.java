@@ -37,11 +37,19 @@ public final class HaltAdvice {
               + " control plane's 'store' settings and can read the store, then run 'byssus backup"
               + " verify'; the replica retries by itself";
       case "FILE_DAMAGED" ->
-          (haltReason.contains(NOT_REBUILT)
-                  ? "keep the replica's directory, and check the server's disk"
-                  : "the replica is rebuilt automatically; check the server's disk")
-              + "; see 'Damaged files' in docs/operations/recover.md";
+          ofDamage(haltReason) + "; see 'Damaged files' in docs/operations/recover.md";
       default -> MANUAL;
     };
+  }
+
+  private static String ofDamage(String haltReason) {
+    if (haltReason.contains(NOT_REBUILT + NO_ROOM)) {
+      return "free space on the server's disk; a purge frees nothing in a damaged replica, so if"
+          + " necessary stop the server, move the replica's directory shards/N and any"
+          + " shards/N.damaged to another disk, and start it again";
+    }
+    return haltReason.contains(NOT_REBUILT)
+        ? "keep the replica's directory, and check the server's disk"
+        : "the replica is rebuilt automatically; check the server's disk";
   }
 }

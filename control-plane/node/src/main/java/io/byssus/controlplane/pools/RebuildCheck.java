@@ -40,6 +40,7 @@ final class RebuildCheck implements ReplicaCheck {
   private boolean comparing;
   private volatile boolean permitted;
   private volatile boolean setAside;
+  private volatile boolean withheld;
   private volatile Optional<String> damagedAgain = Optional.empty();
   private volatile Optional<String> shortage = Optional.empty();
   private volatile String step = "starting";
@@ -70,6 +71,13 @@ final class RebuildCheck implements ReplicaCheck {
           "the new replica of shard %d on %s has halted: %s"
               .formatted(number, server, damagedAgain.get()),
           OperationProgress.getDefaultInstance());
+    } else if (needsNoRepair(readiness)) {
+      term.endOperation(
+          operation,
+          false,
+          "the replica of shard %d on %s no longer reports damage, and a second copy does not fit; run 'byssus admin compare --shard %1$d'"
+              .formatted(number, server),
+          OperationProgress.getDefaultInstance());
     } else if (!setAside) {
       Optional<String> obstacle = obstacle(state, shard, readiness);
       permitted = obstacle.isEmpty();
@@ -90,6 +98,15 @@ final class RebuildCheck implements ReplicaCheck {
     }
   }
 
+  /** The operator has moved the damaged files away, and the server has built a new replica. */
+  private boolean needsNoRepair(PoolReadiness readiness) {
+    return ComparisonRules.isRepair(operation)
+        && withheld
+        && !setAside
+        && !permitted
+        && readiness.isCurrent(number, server);
+  }
+
   private Optional<String> obstacle(
       ControlPlaneState state, ShardAssignment shard, PoolReadiness readiness) {
     // The old files are kept. Once the server may have set them aside, its reports include both.
@@ -106,7 +123,7 @@ final class RebuildCheck implements ReplicaCheck {
           .catalog()
           .newest(number)
           .filter(newest -> hasStore && readiness.withholds(number, newest.getServer()))
-          .map(withheld -> NO_SNAPSHOT);
+          .map(untrusted -> NO_SNAPSHOT);
     }
     if (shard.getReplicasList().stream()
         .noneMatch(other -> readiness.isReady(number, other) && !Pools.isOutvoted(shard, other))) {
@@ -152,6 +169,7 @@ final class RebuildCheck implements ReplicaCheck {
           response.addAutomaticRebuilds(number);
         }
       } else if (!setAside) {
+        withheld = shortage.isPresent();
         // The server adds it to the halt reason of a damaged replica, which 'admin status' shows.
         shortage.ifPresent(why -> response.putWithheldRebuilds(number, HaltAdvice.NO_ROOM + why));
       }

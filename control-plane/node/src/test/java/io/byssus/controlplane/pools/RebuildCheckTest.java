@@ -4,11 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.clustermap.health.HaltAdvice;
 import io.byssus.controlplane.leader.LeaderTerm;
 import io.byssus.controlplane.raft.HaltSwitch;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.ControlPlaneStateMachine;
 import io.byssus.controlplane.state.Decision;
+import io.byssus.controlplane.state.OperationKind;
 import io.byssus.controlplane.state.PoolReadiness;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
@@ -32,6 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -161,5 +164,20 @@ final class RebuildCheckTest implements LeaderTerm.Group {
     var half = intact(0).setState(ReplicaState.CATCHING_UP).setBuilding(true).setDiskBytes(50);
     assertFalse(turn(SIZE + 50, half, second).containsRebuilds(1));
     assertTrue(turn(SIZE + 51, half, second).containsRebuilds(1));
+  }
+
+  @Test
+  void theAdviceNamesTheWayOutAfterWhichTheWaitEnds() {
+    String why = turn(0, damaged(0, SIZE), damaged(1, SIZE)).getWithheldRebuildsOrThrow(0);
+    String advice = HaltAdvice.of(damaged(0, 0).getHaltReason() + HaltAdvice.NOT_REBUILT + why);
+    assertTrue(advice.contains("move the replica's directory"), advice);
+
+    turn(0, intact(0), damaged(1, SIZE));
+
+    assertEquals(
+        List.of("1"),
+        OperationKind.REBUILD_REPLICA.running(state).stream()
+            .map(rebuild -> rebuild.getArgumentsOrThrow("shard"))
+            .toList());
   }
 }
