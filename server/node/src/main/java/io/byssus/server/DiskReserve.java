@@ -9,7 +9,10 @@ import java.nio.channels.FileChannel;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +35,10 @@ final class DiskReserve {
 
   private final Path file;
   private final ReentrantLock changing = new ReentrantLock();
+  private final Set<Loan> loans = ConcurrentHashMap.newKeySet();
+
+  /** The size to restore while the reserve is lent. Guarded by {@link #changing}. */
+  private OptionalLong lent = OptionalLong.empty();
 
   DiskReserve(Path shards) {
     this.file = shards.resolve("reserve");
@@ -59,6 +66,9 @@ final class DiskReserve {
       return;
     }
     try {
+      if (lent.isPresent()) {
+        return;
+      }
       FileStore disk = Files.getFileStore(Files.createDirectories(file.getParent()));
       long target = target(dataBytes, disk.getTotalSpace());
       long held = bytes();
@@ -72,16 +82,39 @@ final class DiskReserve {
     }
   }
 
-  /** Runs work without the reserve, and then takes back as much of it as is free. */
-  void lend(Runnable work) {
-    changing.lock();
-    long held = bytes();
-    try {
-      resize(0);
-      work.run();
-    } finally {
-      resize(held);
-      changing.unlock();
+  /** Announces work that needs the reserve. The caller must run or end the loan. Does not block. */
+  Loan loan() {
+    Loan loan = new Loan();
+    loans.add(loan);
+    return loan;
+  }
+
+  /** The first loan that runs releases the reserve, and the last one that ends restores it. */
+  final class Loan {
+    /** Runs work without the reserve, and ends the loan. */
+    void run(Runnable work) {
+      changing.lock();
+      try {
+        lent = OptionalLong.of(lent.orElse(bytes()));
+        resize(0);
+        work.run();
+      } finally {
+        changing.unlock();
+        end();
+      }
+    }
+
+    /** Takes back as much of the reserve as is free, unless other loans remain. Idempotent. */
+    void end() {
+      if (loans.remove(this) && loans.isEmpty()) {
+        changing.lock();
+        try {
+          lent.ifPresent(DiskReserve.this::resize);
+          lent = OptionalLong.empty();
+        } finally {
+          changing.unlock();
+        }
+      }
     }
   }
 
@@ -89,8 +122,13 @@ final class DiskReserve {
   void share() {
     changing.lock();
     try {
-      long held = bytes();
-      resize(Math.min(held, Math.max(UNSHARED_BYTES, held / 2)));
+      long held = lent.orElse(bytes());
+      long kept = Math.min(held, Math.max(UNSHARED_BYTES, held / 2));
+      if (lent.isPresent()) {
+        lent = OptionalLong.of(kept);
+      } else {
+        resize(kept);
+      }
     } finally {
       changing.unlock();
     }

@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs a {@link ShardRescue} on a replica whose storage has failed, if a namespace was purged or a
- * compaction was requested since its last one. The rescue has the {@link DiskReserve}, and no
- * rescued replica resumes before all have returned it. Thread-safe.
+ * compaction was requested since its last one. Queued rescues share one release of the {@link
+ * DiskReserve}, and no rescued replica resumes before it is back. Thread-safe.
  */
 final class Rescues {
   private static final Logger log = LoggerFactory.getLogger(Rescues.class);
@@ -42,6 +42,7 @@ final class Rescues {
 
   private record Running(
       ShardRescue rescue,
+      DiskReserve.Loan loan,
       Set<Integer> doomed,
       Optional<Compaction> compaction,
       CompletableFuture<Optional<String>> failure) {}
@@ -122,8 +123,9 @@ final class Rescues {
     Optional<Compaction> compaction = Optional.ofNullable(requested.remove(shard));
     Set<Integer> compacted = compaction.map(Compaction::namespaces).orElse(Set.of());
     var rescue = new ShardRescue(directory(shard), identity, storage, doomed(map), compacted);
-    var failure = rescue.start(reserve::lend).handle((done, thrown) -> failure(shard, thrown));
-    var started = new Running(rescue, doomed(map), compaction, failure);
+    DiskReserve.Loan loan = reserve.loan();
+    var failure = rescue.start(loan::run).handle((done, thrown) -> failure(shard, thrown));
+    var started = new Running(rescue, loan, doomed(map), compaction, failure);
     running.put(shard, started);
     last.put(shard, started);
     throw new ReplayHaltedException(HaltReason.STORAGE_FAILED, MESSAGE);
@@ -163,6 +165,7 @@ final class Rescues {
       }
     }
     ended.rescue.cancel();
+    ended.loan.end();
     ended.compaction.ifPresent(each -> each.result.complete(ended.failure.join()));
   }
 

@@ -33,13 +33,34 @@ class DiskReserveTest {
   }
 
   @Test
+  void itIsRestoredOnceWhenTheLastQueuedLoanHasRunOrIsCancelled() throws IOException {
+    DiskReserve reserve = new DiskReserve(directory);
+    reserve.maintain(0, true);
+    DiskReserve.Loan first = reserve.loan();
+    DiskReserve.Loan second = reserve.loan();
+    first.run(() -> assertEquals(0, reserve.bytes()));
+    first.end();
+    reserve.maintain(0, true);
+    assertEquals(0, reserve.bytes());
+    second.run(() -> assertEquals(0, reserve.bytes()));
+    assertEquals(4 * MIB, reserve.bytes());
+
+    DiskReserve.Loan cancelled = reserve.loan();
+    reserve.loan().run(() -> assertEquals(0, reserve.bytes()));
+    reserve.share();
+    assertEquals(0, reserve.bytes());
+    cancelled.end();
+    assertEquals(2 * MIB, reserve.bytes());
+  }
+
+  @Test
   void itIsLentOnAFullDiskAndReturnsWithTheSpace() throws IOException {
     try (SmallDisk disk = SmallDisk.mount(directory, 48)) {
       DiskReserve reserve = new DiskReserve(disk.path());
       reserve.maintain(0, true);
       disk.fill();
 
-      reserve.lend(() -> assertEquals(4 * MIB, disk.path().toFile().getUsableSpace()));
+      reserve.loan().run(() -> assertEquals(4 * MIB, disk.path().toFile().getUsableSpace()));
       assertEquals(4 * MIB, reserve.bytes());
 
       for (int i = 0; i < 5; i++) {
