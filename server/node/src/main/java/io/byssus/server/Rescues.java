@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,6 +54,9 @@ final class Rescues {
   private final Map<Integer, Compaction> requested = new HashMap<>();
   private final Map<Integer, Running> running = new HashMap<>();
   private final Set<Integer> catchingUp = new HashSet<>();
+
+  /** By shard, the damage that its last rescue has found, until its replica reports it. */
+  private final Map<Integer, ReplayHaltedException> damage = new ConcurrentHashMap<>();
 
   /** By shard, its last rescue. */
   private final Map<Integer, Running> last = new HashMap<>();
@@ -111,10 +115,17 @@ final class Rescues {
   /**
    * Starts a rescue of a closed shard if one is wanted.
    *
-   * @throws ReplayHaltedException STORAGE_FAILED if it has started, because the shard must not open
+   * @throws ReplayHaltedException STORAGE_FAILED if it has started, because the shard must not
+   *     open; FILE_DAMAGED if the rescue that has just ended found damage
    */
   synchronized void startIfWanted(ShardIdentity identity, ClusterImage map) {
     int shard = identity.shard();
+    ReplayHaltedException found = damage.remove(shard);
+    if (found != null) {
+      Optional.ofNullable(requested.remove(shard))
+          .ifPresent(each -> each.result.complete(Optional.of(describe(found))));
+      throw found;
+    }
     if (!isWanted(shard, map)) {
       log.info("Opening a replica again after a storage failure: shard={}", shard);
       return;
@@ -144,9 +155,14 @@ final class Rescues {
         : String.valueOf(cause.getMessage());
   }
 
-  private static Optional<String> failure(int shard, Throwable thrown) {
+  private Optional<String> failure(int shard, Throwable thrown) {
     if (thrown == null) {
       return Optional.empty();
+    }
+    for (Throwable cause : Throwables.getCausalChain(thrown)) {
+      if (cause instanceof ReplayHaltedException halt && halt.reason() == HaltReason.FILE_DAMAGED) {
+        damage.put(shard, halt);
+      }
     }
     log.warn("Failed to free all space of a halted replica: shard={} {}", shard, describe(thrown));
     return Optional.of(describe(thrown));
@@ -158,6 +174,8 @@ final class Rescues {
     synchronized (this) {
       ended = running.remove(shard);
       if (ended == null) {
+        // The directory was replaced after its rescue, so earlier damage no longer applies.
+        damage.remove(shard);
         return;
       }
       if (ended.compaction.filter(Compaction::catchesUp).isPresent()) {
