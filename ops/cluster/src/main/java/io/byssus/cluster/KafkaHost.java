@@ -90,7 +90,16 @@ final class KafkaHost implements AutoCloseable {
   }
 
   private Optional<String> problem() {
-    return WriteProbe.problem(data, NEEDED_BYTES);
+    return restartProblem(data);
+  }
+
+  /** If the disk was unmounted, the broker must not start as a new cluster on the disk below. */
+  static Optional<String> restartProblem(Path data) {
+    return EmbeddedKafka.hasData(data)
+        ? WriteProbe.problem(data, NEEDED_BYTES)
+        : Optional.of(
+            "the files in %s are missing (mount the disk again, or restart the process if they are lost)"
+                .formatted(data));
   }
 
   @Override

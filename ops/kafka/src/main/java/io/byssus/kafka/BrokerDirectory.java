@@ -50,6 +50,11 @@ final class BrokerDirectory implements AutoCloseable {
     return new BrokerDirectory(data.resolve("logs"), channel, lock);
   }
 
+  /** Whether a broker has used the directory, unlike an empty mount point. */
+  static boolean isFormatted(Path data) {
+    return Files.exists(data.resolve("logs").resolve("meta.properties"));
+  }
+
   Path logs() {
     return logs;
   }

@@ -116,6 +116,11 @@ public final class EmbeddedKafka implements AutoCloseable {
     }
   }
 
+  /** Whether a directory holds a broker's data. {@link #start} otherwise creates a new cluster. */
+  public static boolean hasData(Path data) {
+    return BrokerDirectory.isFormatted(data);
+  }
+
   /** The address for clients, {@code 127.0.0.1:port}. */
   public String bootstrapServers() {
     return BrokerSettings.HOST + ":" + port();
