@@ -73,6 +73,15 @@ class NamespaceCommandTest {
     assertEquals(Consistency.EVENTUAL, readLevel("any"));
   }
 
+  @Test
+  void deleteNowDeletesNothingBeforeTheFormatIsRaised() {
+    command.expect(0, dispatcher.address(), "admin", "init", "--name", "shop");
+    run(0, "create places");
+    run(6, "delete places --now --yes");
+    assertTrue(command.errors().contains("nothing was deleted"), command.errors());
+    run(0, "describe places");
+  }
+
   private Consistency readLevel(String name) {
     return dispatcher.namespaces.spec(name).getReadDefaults().getConsistency();
   }
