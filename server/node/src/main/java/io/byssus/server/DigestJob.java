@@ -110,7 +110,7 @@ final class DigestJob {
             pace.accept(bytes);
           };
       // The digest reads neither cached blocks nor the other files from the disk.
-      view.verifyFiles(progress);
+      replica.open().integrity().verifyAll(progress);
       long digest = view.digest(progress);
       end(result -> result.setDigest(digest));
     } catch (RuntimeException e) {

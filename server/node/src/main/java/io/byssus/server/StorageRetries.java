@@ -1,23 +1,15 @@
 package io.byssus.server;
 
-import static java.nio.file.StandardOpenOption.CREATE;
-import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
-import static java.nio.file.StandardOpenOption.DSYNC;
-import static java.nio.file.StandardOpenOption.WRITE;
-
 import io.byssus.clustermap.Backoff;
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.runtime.WriteProbe;
 import io.byssus.wal.HaltReason;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decides when a replica that halted because its storage failed is opened again: after a back-off,
@@ -26,10 +18,9 @@ import org.slf4j.LoggerFactory;
  * thread-safe.
  */
 final class StorageRetries {
-  private static final Logger log = LoggerFactory.getLogger(StorageRetries.class);
   private static final Duration FIRST_DELAY = Duration.ofSeconds(5);
   private static final Duration MAX_DELAY = Duration.ofMinutes(1);
-  private static final int PROBE_BYTES = 4 << 20;
+  private static final int NEEDED_BYTES = 4 << 20;
 
   private static final class Retry {
     final Backoff backoff = Backoff.withoutJitter(FIRST_DELAY, MAX_DELAY);
@@ -89,15 +80,7 @@ final class StorageRetries {
   }
 
   private static boolean acceptsWrites(Path directory) {
-    // Random, so that a compressing file system needs the space too.
-    byte[] bytes = new byte[PROBE_BYTES];
-    new SplittableRandom(0).nextBytes(bytes);
-    try {
-      Files.write(directory.resolve("write-probe"), bytes, CREATE, WRITE, DSYNC, DELETE_ON_CLOSE);
-      return true;
-    } catch (IOException e) {
-      log.debug("{} does not accept writes yet", directory, e);
-      return false;
-    }
+    // The probe would create a missing directory.
+    return Files.isDirectory(directory) && WriteProbe.problem(directory, NEEDED_BYTES).isEmpty();
   }
 }

@@ -78,11 +78,6 @@ public final class ShardDump implements AutoCloseable {
     return ShardDigest.of(store, view, header, progress);
   }
 
-  /** As {@link ShardIntegrity#verifyAll}, for the shard's present files. */
-  public void verifyFiles(LongConsumer progress) {
-    store.files().verifyAll(progress);
-  }
-
   /** Whether a failure was caused by a damaged file, rather than by something that can pass. */
   public static boolean isCorruption(RuntimeException failure) {
     return StoreDamage.asHalt(failure) instanceof ReplayHaltedException halt
