@@ -22,10 +22,8 @@ import picocli.CommandLine.Mixin;
 /** {@code byssus admin nodes}: the cluster's processes. */
 @Command(
     name = "nodes",
-    description = {
-      "Lists control-plane members, servers, dispatchers and replayers, with the free space of"
-          + " their disks."
-    })
+    description =
+        "Lists control-plane members, servers, dispatchers and replayers, with their free space.")
 final class AdminNodesCommand extends ClientCommand {
 
   @Mixin private Output output;
