@@ -100,8 +100,13 @@ class ShardRescueTest {
 
   /** Rescues the shard on a disk that has nothing free but a reserve of 1 MiB. */
   private void rescue(Set<Integer> doomed, Set<Integer> compacted) throws IOException {
+    rescue(doomed, compacted, 1);
+  }
+
+  private void rescue(Set<Integer> doomed, Set<Integer> compacted, long reserveMib)
+      throws IOException {
     shard.abandon();
-    disk.fillTo((int) (100 - (100L << 20) / disk.path().toFile().getTotalSpace()));
+    disk.fillTo((int) (100 - 100 * (reserveMib << 20) / disk.path().toFile().getTotalSpace()));
     new ShardRescue(home(), TestShard.IDENTITY, node, doomed, compacted)
         .start(Runnable::run)
         .join();
@@ -133,7 +138,9 @@ class ShardRescueTest {
     put(AFTER, 2);
     assertThrows(ReplayHaltedException.class, this::replayAndFlush);
 
-    rescue(Set.of(BULK), Set.of());
+    // A compaction may have put the first namespace into one file with the second. Rewriting that
+    // file needs 3 MiB, which a server's smallest reserve provides.
+    rescue(Set.of(BULK), Set.of(), 4);
     replayAndFlush();
     assertEquals(Set.of(BULK), shard.space().discarded());
     drop();
