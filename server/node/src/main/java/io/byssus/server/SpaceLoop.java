@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>A replica is compacted once it has caught up, so that it has the latest deletions. One that
  * has halted is first rescued, and catches up with half of the reserve. A compaction that fails
- * halts its replica, and a rescue repeats it with the whole reserve.
+ * halts its replica. If it fails after a rescue, another one repeats it with the whole reserve.
  */
 final class SpaceLoop implements AutoCloseable {
   private static final Duration INTERVAL = Duration.ofSeconds(10);
@@ -43,6 +43,9 @@ final class SpaceLoop implements AutoCloseable {
 
     /** Whether another request has arrived after the compaction began. */
     boolean again;
+
+    /** Until a rescue, a failed compaction may have lost the deletions with the memtable. */
+    boolean rescued;
   }
 
   private final ReplicaHost host;
@@ -137,7 +140,7 @@ final class SpaceLoop implements AutoCloseable {
       case CATCHING_UP -> !Rescues.isPlaceholder(replica) && compact(replica, request);
       case COMPACTING ->
           failure.isPresent() && StorageRetries.hasFailed(replica)
-              ? rescue(replica, request, Stage.REPEATING)
+              ? rescue(replica, request, request.rescued ? Stage.REPEATING : Stage.CATCHING_UP)
               : end(replica, request, failure);
       case REPEATING -> end(replica, request, failure);
     };
@@ -145,6 +148,7 @@ final class SpaceLoop implements AutoCloseable {
 
   private boolean rescue(Replica replica, Request request, Stage stage) {
     request.stage = stage;
+    request.rescued = true;
     request.work =
         host.rescues.compact(replica.shard(), request.namespaces, stage == Stage.CATCHING_UP);
     return false;
@@ -174,6 +178,7 @@ final class SpaceLoop implements AutoCloseable {
     failure.ifPresent(why -> failures.put(replica.shard(), why));
     boolean again = request.again && failure.isEmpty();
     request.again = false;
+    request.rescued = false;
     request.stage = Stage.REQUESTED;
     return !again;
   }
