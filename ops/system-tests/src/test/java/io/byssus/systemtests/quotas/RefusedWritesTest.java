@@ -180,7 +180,8 @@ final class RefusedWritesTest {
     assertTrue(put.body().contains("the disk is nearly full on server-"), put.body());
     assertEquals(204, http("DELETE").statusCode());
     client.namespace("buyers").delete(Key.of("b"));
-    client.signals().send("visits", List.of("{\"user\":\"ada\",\"id\":\"first-visit\"}"));
+    String visit = "{\"user\":\"ada\",\"id\":\"first-visit\",\"time\":%d}";
+    client.signals().send("visits", List.of(visit.formatted(System.currentTimeMillis())));
     client.definitions().apply(MIRROR);
     CompletableFuture<CommandResult> imported =
         CompletableFuture.supplyAsync(
