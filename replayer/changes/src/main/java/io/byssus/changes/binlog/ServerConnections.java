@@ -38,6 +38,9 @@ final class ServerConnections {
   /** Shorter than the time after which the server ends an idle session. */
   private static final Duration PROBE_IDLE_TIMEOUT = Duration.ofSeconds(3);
 
+  /** The task waits for a probe, and must not miss the failure of a silent binlog meanwhile. */
+  private static final int PROBE_TIMEOUT_MILLIS = 10_000;
+
   private static final Logger log = LoggerFactory.getLogger(ServerConnections.class);
 
   private final Configuration jdbc;
@@ -112,6 +115,7 @@ final class ServerConnections {
     probes = probes == null ? open() : probes;
     probedAt = System.nanoTime();
     try {
+      probes.connection().setNetworkTimeout(Runnable::run, PROBE_TIMEOUT_MILLIS);
       ServerState state = probes.state();
       // In this order, the position includes all of these transactions.
       String gtids = state.gtidPosition();
