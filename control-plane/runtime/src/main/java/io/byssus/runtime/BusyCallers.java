@@ -53,10 +53,15 @@ final class BusyCallers {
     return openCalls > maxCalls / 2;
   }
 
+  /** The number of counted calls up to which a caller is admitted beyond the limit. */
+  int fewCalls() {
+    return maxCalls / 8;
+  }
+
   /** Whether a call of this caller is admitted although the limit is reached. */
   synchronized boolean spares(Object caller, Criticality criticality) {
     return criticality != Criticality.SHEDDABLE
-        && counts.getOrDefault(caller, 0) < maxCalls / 8
+        && counts.getOrDefault(caller, 0) < fewCalls()
         && spared < maxCalls / 4;
   }
 

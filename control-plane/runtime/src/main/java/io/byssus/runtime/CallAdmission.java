@@ -90,10 +90,12 @@ final class CallAdmission implements ServerCallExecutorSupplier, ServerIntercept
       headers.put(REFUSED, "true");
       return null;
     }
-    return eventLoopServices.contains(service)
-            || eventLoopMethods.contains(call.getMethodDescriptor().getFullMethodName())
-        ? null
-        : executor;
+    return runsOnEventLoop(call) ? null : executor;
+  }
+
+  private boolean runsOnEventLoop(ServerCall<?, ?> call) {
+    return eventLoopServices.contains(call.getMethodDescriptor().getServiceName())
+        || eventLoopMethods.contains(call.getMethodDescriptor().getFullMethodName());
   }
 
   @Override
@@ -167,9 +169,14 @@ final class CallAdmission implements ServerCallExecutorSupplier, ServerIntercept
     if (executor.getQueue().size() >= most) {
       return true;
     }
-    return endless
-        ? metrics.openEndless() > most
-        : metrics.openFinite() > most
-            && !busyCallers.spares(BusyCallers.claimedBy(call, headers), criticality);
+    if (endless) {
+      return metrics.openEndless() > most;
+    }
+    if (metrics.openFinite() <= most) {
+      return false;
+    }
+    // Calls are counted by caller only when they get a thread, so a long queue hides a busy caller.
+    return (!runsOnEventLoop(call) && executor.getQueue().size() >= busyCallers.fewCalls())
+        || !busyCallers.spares(BusyCallers.claimedBy(call, headers), criticality);
   }
 }

@@ -115,6 +115,14 @@ class LoadSheddingTest {
   }
 
   @Test
+  void aCallerWhoseCallsWaitForAThreadIsNotTakenForOneWithFewCalls() throws Exception {
+    hold(1, Criticality.DEFAULT);
+    Awaitility.await().until(() -> service.gate("gated").waiting() == 1);
+    hold(18, Criticality.DEFAULT);
+    refused(Criticality.DEFAULT);
+  }
+
+  @Test
   void aCallThatSaysNothingOrNonsenseIsAsCriticalAsCallsAre() throws Exception {
     hold(16, Criticality.CRITICAL);
     var headers = new Metadata();
