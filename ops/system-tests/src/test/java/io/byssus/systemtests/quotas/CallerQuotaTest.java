@@ -263,7 +263,15 @@ final class CallerQuotaTest {
             own -> IntStream.range(0, 32).forEach(i -> own.put(Key.of("w"), new byte[16_000]))));
     callers.forEach(CompletableFuture::join);
 
-    await(() -> callersOf("own").size() == 5);
+    // A namespace's first requests may precede the first interval in which it is tracked.
+    unlimited.put(Key.of("later"), new byte[1]);
+    Awaitility.await()
+        .atMost(Duration.ofSeconds(45))
+        .untilAsserted(
+            () ->
+                assertEquals(
+                    List.of("anonymous", "direct-gets", "direct-scans", "scans", "writes"),
+                    callersOf("own").stream().map(CallerRates::caller).sorted().toList()));
     for (CallerRates each : callersOf("own")) {
       assertEquals(
           !each.caller().equals("anonymous"), each.throttledPerSecond() > 0, each::toString);
