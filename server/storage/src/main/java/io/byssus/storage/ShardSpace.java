@@ -134,6 +134,8 @@ public final class ShardSpace {
   public void deferFlushes() {
     uses.require();
     try {
+      // One would take the little free space. The requested compaction enables them again.
+      store.compactor().disableAutoCompactions(true);
       store.compactor().resizeMemtable(node.config().memtableBytes());
       node.deferring().add(store);
     } finally {

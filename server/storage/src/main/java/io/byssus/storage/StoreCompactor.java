@@ -52,7 +52,7 @@ final class StoreCompactor {
     }
   }
 
-  private void disableAutoCompactions(boolean disabled) {
+  void disableAutoCompactions(boolean disabled) {
     set(MutableColumnFamilyOptions.builder().setDisableAutoCompactions(disabled).build());
   }
 
