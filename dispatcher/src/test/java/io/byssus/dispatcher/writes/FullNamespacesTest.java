@@ -56,7 +56,7 @@ class FullNamespacesTest {
     held = Optional.empty();
     full.look();
     assertThrows(
-        ByssusException.class, () -> full.admit(RULES, PUT), "nobody told that there is room");
+        ByssusException.class, () -> full.admit(RULES, PUT), "no report has shown free space");
     held = Optional.of(1_000L);
     full.look();
     full.admit(RULES, PUT);

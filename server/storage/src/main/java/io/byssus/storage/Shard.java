@@ -66,8 +66,8 @@ public final class Shard implements AutoCloseable {
    * Opens a shard, creating it where the directory holds none, or the unused one of a log that the
    * same cluster had before.
    *
-   * @throws ReplayHaltedException LOG_NOT_OURS where the data came from another log;
-   *     STORAGE_FAILED; FILE_DAMAGED
+   * @throws ReplayHaltedException LOG_NOT_OURS if the data came from another log; STORAGE_FAILED;
+   *     FILE_DAMAGED
    */
   public static Shard open(Path directory, ShardIdentity identity, NodeStorage node) {
     return open(directory, identity, 1, node);

@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts a {@code rebuild-replica} operation for each replica that reports a damaged file, or tells
- * its server why not. See {@code ops/decisions/0110-damaged-files.md}.
+ * Starts a {@code rebuild-replica} operation for each replica with a damaged file, or informs its
+ * server why not. See {@code ops/decisions/0110-damaged-files.md}.
  */
 public final class RepairTask implements LeaderTask {
   private static final Logger log = LoggerFactory.getLogger(RepairTask.class);

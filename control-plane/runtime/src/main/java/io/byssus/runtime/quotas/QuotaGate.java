@@ -110,7 +110,7 @@ public final class QuotaGate {
   }
 
   /**
-   * Completes when a call may go on, at once if it needs no quota; fails with OVERLOADED if it
+   * Completes when a call may start, at once if it needs no quota; fails with OVERLOADED if it
    * would wait too long.
    *
    * @param caller from {@code CallerName}

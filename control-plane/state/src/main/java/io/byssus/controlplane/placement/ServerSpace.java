@@ -120,7 +120,7 @@ public final class ServerSpace {
     promised.merge(server, bytes(shard), Long::sum);
   }
 
-  /** The size of a replica. Keys are hashed, so the average stands in for an unknown size. */
+  /** The size of a replica. Keys are hashed, so the average replaces an unknown size. */
   long bytes(int shard) {
     measure();
     long bytes = shardBytes.computeIfAbsent(shard, reports::shardBytes);

@@ -41,8 +41,8 @@ import org.awaitility.Awaitility;
 /**
  * Damages files and fills disks on three replicas under {@link CheckedRecords}. Each round takes
  * one server, running or stopped, and damages one file in each of several shards; some rounds also
- * fill its disk. A round ends when a comparison, which stands in for the daily one, finds all
- * replicas intact and equal. The only repair that the run makes itself is to free the space.
+ * fill its disk. A round ends when a comparison, which replaces the daily one, finds all replicas
+ * intact and equal. The only repair that the run makes itself is to free the space.
  */
 final class DiskFaultRun {
   private static final List<String> SERVERS = List.of("server-1", "server-2", "server-3");
