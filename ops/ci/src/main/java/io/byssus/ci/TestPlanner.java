@@ -14,7 +14,7 @@ import java.util.TreeMap;
 /** Selects the slow tests of a run. The result depends only on the catalog and the change. */
 final class TestPlanner {
   /** Odd, so that runs reach every group even if the step always advances by two between them. */
-  static final int GROUPS = 11;
+  static final int GROUPS = 13;
 
   /** The time that a run may take. */
   static final Duration TARGET = Duration.ofMinutes(40);

@@ -37,7 +37,7 @@ final class TestPlannerTest {
   void withoutAChangeOnlyTheGroupOfTheStepRuns() {
     assertEquals(
         List.of("T2", "T11", "T20", "T29", "T38", "T47", "T56"),
-        names(planner(24, Map.of()).withinBudget(), ""));
+        names(planner(2 * TestPlanner.GROUPS + 2, Map.of()).withinBudget(), ""));
   }
 
   @Test
