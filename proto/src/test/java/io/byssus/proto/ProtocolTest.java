@@ -15,6 +15,7 @@ import io.byssus.proto.access.v1.RuleProto;
 import io.byssus.proto.admin.v1.AdminProto;
 import io.byssus.proto.admin.v1.BackupProto;
 import io.byssus.proto.admin.v1.DisksProto;
+import io.byssus.proto.admin.v1.LoadsProto;
 import io.byssus.proto.admin.v1.MembersProto;
 import io.byssus.proto.admin.v1.PoolsProto;
 import io.byssus.proto.admin.v1.ReplaceProto;
@@ -31,6 +32,7 @@ import io.byssus.proto.internal.v1.ControlStateProto;
 import io.byssus.proto.internal.v1.DefinitionStoreProto;
 import io.byssus.proto.internal.v1.FormatsProto;
 import io.byssus.proto.internal.v1.GroupProto;
+import io.byssus.proto.internal.v1.InternalLoadsProto;
 import io.byssus.proto.internal.v1.InternalSpaceProto;
 import io.byssus.proto.internal.v1.OperationStoreProto;
 import io.byssus.proto.internal.v1.PageTokenProto;
@@ -84,6 +86,8 @@ class ProtocolTest {
           GroupProto.getDescriptor(),
           MembersProto.getDescriptor(),
           ReplaceProto.getDescriptor(),
+          LoadsProto.getDescriptor(),
+          InternalLoadsProto.getDescriptor(),
           TailProto.getDescriptor(),
           BackupFileProto.getDescriptor(),
           SnapshotsProto.getDescriptor(),

@@ -35,6 +35,18 @@ public final class Replacements {
     return role == Role.LOADING || role == Role.SEALED;
   }
 
+  /** Whether the namespace's records come from files in the object store. */
+  public static boolean isFromFiles(NamespaceEntry entry) {
+    return entry.getReplacement().hasFiles();
+  }
+
+  /** Whether the namespace belongs to a load from files whose parts have not been committed. */
+  public static boolean acceptsParts(NamespaceEntry entry) {
+    return isFromFiles(entry)
+        && ClusterImage.isActive(entry)
+        && entry.getReplacement().getFiles().getManifestSha256().isEmpty();
+  }
+
   /** Whether it is a staging or previous namespace, which has a generated name. */
   public static boolean isKept(NamespaceEntry entry) {
     return isStaging(entry) || entry.getReplacement().getRole() == Role.PREVIOUS;

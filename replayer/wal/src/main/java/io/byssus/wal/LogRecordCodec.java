@@ -70,7 +70,8 @@ public final class LogRecordCodec {
       }
     }
     return switch (record.getBodyCase()) {
-      case BODY_NOT_SET -> new Newer("the record is of a kind that this release does not support");
+      case BODY_NOT_SET, LOAD_FILES ->
+          new Newer("the record is of a kind that this release does not support");
       case WRITE -> checkWrite(record);
       case NAMESPACE_CONFIG ->
           record.hasNamespaceRules()

@@ -53,7 +53,7 @@ public final class ReplaceRules {
           case ABORT -> rules.abort();
           case ROLL_BACK -> rules.rollBack();
           case EXPIRE -> rules.expire();
-          case STEP_UNSPECIFIED, UNRECOGNIZED ->
+          case START_FILES, LIST_FILES, SEAL_FILES, FAIL_FILES, STEP_UNSPECIFIED, UNRECOGNIZED ->
               throw ByssusException.invalid("step", "must be set");
         };
     return changed.stream().map(each -> MapChange.newBuilder().setNamespace(each).build()).toList();
