@@ -1,9 +1,12 @@
 package io.byssus.snapshots;
 
+import com.google.protobuf.ByteString;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.NoSuchFileException;
 
 /**
- * An object of a snapshot or backup is missing from the store, is archived, or has the wrong
+ * An object of a snapshot, backup or load is missing from the store, is archived, or has the wrong
  * content.
  */
 public final class DamagedObjectException extends IOException {
@@ -16,6 +19,25 @@ public final class DamagedObjectException extends IOException {
     super(message);
     this.object = object;
     this.corrupt = corrupt;
+  }
+
+  /** Opens an object below a prefix, or throws this exception if it is missing or archived. */
+  static InputStream open(ObjectStore store, String prefix, String object) throws IOException {
+    String folderUrl = store.url() + "/" + prefix;
+    try {
+      return store.get(prefix + object);
+    } catch (NoSuchFileException e) {
+      throw missing(folderUrl, object);
+    } catch (IOException e) {
+      throw StoreFailure.isArchived(e) ? archived(folderUrl, object, false) : e;
+    }
+  }
+
+  static void requireHash(String folderUrl, String object, ByteString expected, ByteString found)
+      throws DamagedObjectException {
+    if (!expected.equals(found)) {
+      throw corrupt(folderUrl, object, "its SHA-256 hash does not match");
+    }
   }
 
   static DamagedObjectException missing(String folderUrl, String object) {

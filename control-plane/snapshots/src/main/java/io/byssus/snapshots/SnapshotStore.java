@@ -5,7 +5,6 @@ import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import com.google.common.io.ByteStreams;
-import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.byssus.proto.internal.v1.ShardSnapshot;
 import io.byssus.proto.internal.v1.SnapshotFile;
@@ -16,7 +15,6 @@ import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Map;
@@ -97,7 +95,8 @@ public final class SnapshotStore {
     String object = manifestOf(snapshot);
     try (InputStream in = open(object)) {
       byte[] bytes = in.readNBytes(MAX_MANIFEST_BYTES);
-      requireHash(object, snapshot.getManifestSha256(), Hashes.of(bytes));
+      DamagedObjectException.requireHash(
+          url(""), object, snapshot.getManifestSha256(), Hashes.of(bytes));
       return bytes;
     }
   }
@@ -223,7 +222,8 @@ public final class SnapshotStore {
     try (InputStream in = open(file.getObject())) {
       // One more byte reveals an oversized object, which could otherwise fill the disk.
       InputStream limited = ByteStreams.limit(in, file.getSize() + 1);
-      requireHash(file.getObject(), file.getSha256(), Hashes.copy(limited, out, progress));
+      DamagedObjectException.requireHash(
+          url(""), file.getObject(), file.getSha256(), Hashes.copy(limited, out, progress));
     }
   }
 
@@ -231,21 +231,6 @@ public final class SnapshotStore {
     if (sequenceOf(object).isEmpty()) {
       throw DamagedObjectException.corrupt(url(""), object, "its name is invalid");
     }
-    try {
-      return store.get(prefix + object);
-    } catch (NoSuchFileException e) {
-      throw DamagedObjectException.missing(url(""), object);
-    } catch (IOException e) {
-      throw StoreFailure.isArchived(e)
-          ? DamagedObjectException.archived(url(""), object, false)
-          : e;
-    }
-  }
-
-  private void requireHash(String object, ByteString expected, ByteString found)
-      throws DamagedObjectException {
-    if (!expected.equals(found)) {
-      throw DamagedObjectException.corrupt(url(""), object, "its SHA-256 hash does not match");
-    }
+    return DamagedObjectException.open(store, prefix, object);
   }
 }
