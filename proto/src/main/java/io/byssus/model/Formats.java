@@ -80,6 +80,9 @@ public final class Formats {
   /** The format from which damaged replicas are rebuilt automatically. */
   public static final int REPAIRS = 5;
 
+  /** The first format in which a log record can hold several writes. */
+  public static final int WRITE_BLOCKS = 5;
+
   /** The highest format that this release reads, and writes once the cluster has reached it. */
   public static final int HIGHEST = 5;
 

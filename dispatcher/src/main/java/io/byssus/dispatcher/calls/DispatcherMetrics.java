@@ -91,15 +91,15 @@ public final class DispatcherMetrics implements ReadEvents {
           .register(registry);
     }
 
-    /** A write is being given to the log. */
-    public void handedOver() {
-      handedOver.increment();
-      inFlight.incrementAndGet();
+    /** Writes are being given to the log. */
+    public void handedOver(int writes) {
+      handedOver.increment(writes);
+      inFlight.addAndGet(writes);
     }
 
-    /** The log has answered for a write. */
-    public void answered() {
-      inFlight.decrementAndGet();
+    /** The log has answered for writes. */
+    public void answered(int writes) {
+      inFlight.addAndGet(-writes);
     }
 
     /** A write failed, before or after it was given to the log. */

@@ -6,6 +6,7 @@ import io.byssus.model.ErrorCode;
 import io.byssus.model.Formats;
 import io.byssus.model.Position;
 import io.byssus.model.StampTimes;
+import io.byssus.model.WriteBlocks;
 import io.byssus.proto.log.v1.LogRecord;
 import io.byssus.proto.log.v1.Tick;
 import io.byssus.proto.log.v1.Write;
@@ -13,15 +14,16 @@ import io.byssus.proto.log.v1.WriterStamp;
 import io.byssus.wal.LogClock;
 import io.byssus.wal.LogHost;
 import io.byssus.wal.Wal;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes log records of writes and hands them to the log, in two steps: what can fail with the write
- * certainly not written fails in {@link #prepare}, and only {@link HandOver#append} cannot be taken
- * back.
+ * Makes log records of writes and hands them to the log. Every check that leaves a write certainly
+ * not written precedes {@link OpenWrite#handOver}, and fails that write alone.
  */
 final class LogAppender {
   private static final Logger log = LoggerFactory.getLogger(LogAppender.class);
@@ -37,67 +39,36 @@ final class LogAppender {
     this.metrics = metrics;
   }
 
-  /** Is told what the log did with a record. */
-  @FunctionalInterface
-  interface Logged {
-    /**
-     * Called once, on the log's thread or within the hand-over; must not block.
-     *
-     * @param position where the record stands; 0 where the log failed
-     * @param failure why it failed; null where it did not
-     */
-    void logged(long position, Throwable failure);
-  }
-
   /**
-   * Makes a write ready.
+   * A write that is ready for the log.
    *
    * @param given whether the stamp is the caller's
-   * @throws ByssusException WRITE_EXPIRED, LOG_UNAVAILABLE, CLUSTER_NOT_READY
    */
-  HandOver prepare(WriteLane lane, Write write, WriterStamp stamp, boolean given) {
-    Wal wal = logHost.wal();
-    LogClock clock = wal.clock();
-    if (!clock.settled() && (clock.needsAnswer() || Lifetimes.any(write, lane.rules()))) {
-      throw unsettled(wal, lane.shard());
+  record Ready(OpenWrite owner, WriteLane lane, Write write, WriterStamp stamp, boolean given) {}
+
+  /**
+   * Hands the writes of one shard over in order, in as few records as possible. Each record may
+   * block for about a second.
+   */
+  void append(List<Ready> writes) {
+    NextRecord record = null;
+    for (Ready ready : writes) {
+      if (record != null && !record.reserve(ready)) {
+        record.append();
+        record = null;
+      }
+      try {
+        if (record == null) {
+          record = new NextRecord(logHost.wal(), ready);
+        }
+        record.add(ready);
+      } catch (RuntimeException e) {
+        ready.owner().fail(e);
+      }
     }
-    long now = clock.millis();
-    long stampMillis = clock.stampMillis();
-    long aheadOfShards = stamp.getAcceptUntilMs() - clock.shardsMillis();
-    long aheadOfStamps = stamp.getAcceptUntilMs() - stampMillis;
-    boolean late = aheadOfShards < StampTimes.LEAST_AHEAD_MILLIS;
-    if (late || aheadOfStamps > StampTimes.MOST_AHEAD_MILLIS) {
-      throw new ByssusException(
-          given ? ErrorCode.WRITE_EXPIRED : ErrorCode.LOG_UNAVAILABLE,
-          "the write's expiry time (accept_until_ms) is "
-              + (late ? aheadOfShards : aheadOfStamps)
-              + " ms ahead of the log's clock; it must be "
-              + StampTimes.LEAST_AHEAD_MILLIS
-              + " to "
-              + StampTimes.MOST_AHEAD_MILLIS
-              + " ms ahead");
+    if (record != null) {
+      record.append();
     }
-    LogRecord.Builder record =
-        LogRecord.newBuilder()
-            .setFormatVersion(Formats.FIRST)
-            .setNamespaceId(lane.rules().getNamespaceId())
-            .setRulesVersion(lane.rules().getVersion())
-            .setStamp(stamp)
-            .setWriterTimeMs(now)
-            .setWrite(
-                stampMillis - now > StampTimes.TOLERATED_MILLIS
-                    ? Lifetimes.fromNow(write, now)
-                    : write);
-    if (lane.announcing()) {
-      record.setNamespaceRules(lane.rules()).setFormatVersion(Formats.neededBy(lane.rules()));
-    }
-    if (stamp.getWriteHash() != 0) {
-      record.setFormatVersion(Math.max(record.getFormatVersion(), Formats.CLIENT_HEADERS));
-    }
-    if (TagConditions.any(write)) {
-      record.setFormatVersion(Math.max(record.getFormatVersion(), Formats.TAG_CONDITIONS));
-    }
-    return new HandOver(wal, lane, record.build());
   }
 
   /**
@@ -171,42 +142,119 @@ final class LogAppender {
         error);
   }
 
-  /** A record that is ready to be handed over, once. */
-  final class HandOver {
+  /** A log record that is being filled. Its writes are checked against one reading of the clock. */
+  private final class NextRecord {
     private final Wal wal;
     private final WriteLane lane;
-    private LogRecord record;
+    private final boolean settled;
+    private final long now;
+    private final long stampMillis;
+    private final long shardsMillis;
+    private final WriteBlocks.Builder writes = new WriteBlocks.Builder();
+    private final List<OpenWrite> owners = new ArrayList<>();
+    private int format = Formats.FIRST;
 
-    private HandOver(Wal wal, WriteLane lane, LogRecord record) {
+    /** Starts a record that has room for a write. */
+    NextRecord(Wal wal, Ready first) {
+      LogClock clock = wal.clock();
       this.wal = wal;
-      this.lane = lane;
-      this.record = record;
+      this.lane = first.lane();
+      this.settled = clock.settled();
+      this.now = clock.millis();
+      this.stampMillis = clock.stampMillis();
+      this.shardsMillis = clock.shardsMillis();
+      writes.reserve(first.write(), first.stamp());
     }
 
-    /** Hands it over. May block for about a second. */
-    void append(Logged then) {
-      lane.meters().handedOver();
-      boolean announced = record.hasNamespaceRules();
-      if (announced) {
+    boolean reserve(Ready next) {
+      return lane.blocks()
+          && !owners.isEmpty()
+          && lane.equals(next.lane())
+          && writes.reserve(next.write(), next.stamp());
+    }
+
+    /**
+     * Adds a write, unless it has ended.
+     *
+     * @throws ByssusException WRITE_EXPIRED, LOG_UNAVAILABLE
+     */
+    void add(Ready ready) {
+      Write write = ready.write();
+      if (!settled && (wal.clock().needsAnswer() || Lifetimes.any(write, lane.rules()))) {
+        throw unsettled(wal, lane.shard());
+      }
+      checkAcceptUntil(ready);
+      if (stampMillis - now > StampTimes.TOLERATED_MILLIS) {
+        write = Lifetimes.fromNow(write, now);
+      }
+      if (!ready.owner().handOver()) {
+        return;
+      }
+      owners.add(ready.owner());
+      writes.add(write, ready.stamp());
+      if (ready.stamp().getWriteHash() != 0) {
+        format = Math.max(format, Formats.CLIENT_HEADERS);
+      }
+      if (TagConditions.any(write)) {
+        format = Math.max(format, Formats.TAG_CONDITIONS);
+      }
+    }
+
+    private void checkAcceptUntil(Ready ready) {
+      long aheadOfShards = ready.stamp().getAcceptUntilMs() - shardsMillis;
+      long aheadOfStamps = ready.stamp().getAcceptUntilMs() - stampMillis;
+      boolean late = aheadOfShards < StampTimes.LEAST_AHEAD_MILLIS;
+      if (late || aheadOfStamps > StampTimes.MOST_AHEAD_MILLIS) {
+        throw new ByssusException(
+            ready.given() ? ErrorCode.WRITE_EXPIRED : ErrorCode.LOG_UNAVAILABLE,
+            "the write's expiry time (accept_until_ms) is "
+                + (late ? aheadOfShards : aheadOfStamps)
+                + " ms ahead of the log's clock; it must be "
+                + StampTimes.LEAST_AHEAD_MILLIS
+                + " to "
+                + StampTimes.MOST_AHEAD_MILLIS
+                + " ms ahead");
+      }
+    }
+
+    void append() {
+      if (owners.isEmpty()) {
+        return;
+      }
+      LogRecord.Builder record =
+          LogRecord.newBuilder()
+              .setFormatVersion(format)
+              .setNamespaceId(lane.rules().getNamespaceId())
+              .setRulesVersion(lane.rules().getVersion())
+              .setWriterTimeMs(now);
+      if (lane.announcing()) {
+        record
+            .setNamespaceRules(lane.rules())
+            .setFormatVersion(Math.max(format, Formats.neededBy(lane.rules())));
         metrics.rulesAnnounced();
       }
-      LogRecord handedOver = record;
-      // Thousands are under way at once, and the log has its bytes.
-      record = null;
-      LogAppender.append(wal, lane.shard(), handedOver)
-          .whenComplete(
-              (offset, failure) -> {
-                lane.meters().answered();
-                if (failure != null) {
-                  then.logged(Position.NONE, withPlace(WriteAnswers.error(failure), wal));
-                  return;
-                }
-                if (announced) {
-                  announcer.acknowledged(lane.shard(), lane.incarnation(), lane.rules());
-                }
-                then.logged(Position.pack(lane.incarnation(), offset), null);
-              });
+      handOver(wal, lane, writes.setBody(record).build(), owners);
     }
+  }
+
+  /** The callback retains no keys or values: the log has its own copy of them. */
+  private void handOver(Wal wal, WriteLane lane, LogRecord record, List<OpenWrite> owners) {
+    lane.meters().handedOver(owners.size());
+    append(wal, lane.shard(), record)
+        .whenComplete(
+            (offset, failure) -> {
+              lane.meters().answered(owners.size());
+              if (failure != null) {
+                ByssusException error = withPlace(WriteAnswers.error(failure), wal);
+                owners.forEach(owner -> owner.notLogged(error));
+                return;
+              }
+              if (lane.announcing()) {
+                announcer.acknowledged(lane.shard(), lane.incarnation(), lane.rules());
+              }
+              long position = Position.pack(lane.incarnation(), offset);
+              owners.forEach(owner -> owner.logged(position));
+            });
   }
 
   /** Where the log is, for messages. */

@@ -34,7 +34,7 @@ import java.util.List;
  * shard forgets the outcomes of closed sequences. On a stream, such a write first waits in the
  * {@link RecordOrder}; see {@link ShardWriter}.
  */
-final class OpenWrite implements ShardWriter.Opening, LogAppender.Logged {
+final class OpenWrite implements ShardWriter.Opening {
   /** The longest queue at one shard's window; a longer one would only wait for its deadlines. */
   static final int MAX_WAITING = 4_096;
 
@@ -118,8 +118,8 @@ final class OpenWrite implements ShardWriter.Opening, LogAppender.Logged {
   }
 
   /**
-   * Takes the next step toward the hand-over, which may block for about a second. A write that
-   * waits for its turn or its stamp comes back through {@link StreamWrites#resume}.
+   * Takes the next step toward the hand-over; the last one adds the write to the lanes. A write
+   * that waits for its turn or its stamp comes back through {@link StreamWrites#resume}.
    */
   void advance(WriteLanes lanes) {
     try {
@@ -135,13 +135,14 @@ final class OpenWrite implements ShardWriter.Opening, LogAppender.Logged {
       lane = lanes.lane(entry, pending.getPartitionKey());
       pending = TagConditions.inFormat(lanes.format(), pending);
       if (stamped == null) {
-        requestStamp(pending);
-      } else if (window == null && lanes.mayCollide(stampedShards)) {
-        mayCollide = true;
-        handOver(pending.toBuilder().setKeepOutcome(true).build(), stamped);
-      } else {
-        handOver(pending, stamped);
+        requestStamp(pending, lanes);
+        return;
       }
+      if (window == null && lanes.mayCollide(stampedShards)) {
+        mayCollide = true;
+        pending = pending.toBuilder().setKeepOutcome(true).build();
+      }
+      lanes.add(new LogAppender.Ready(this, lane, pending, stamped, window == null));
     } catch (RuntimeException e) {
       fail(e);
     }
@@ -161,7 +162,7 @@ final class OpenWrite implements ShardWriter.Opening, LogAppender.Logged {
     return true;
   }
 
-  private void requestStamp(Write pending) {
+  private void requestStamp(Write pending, WriteLanes lanes) {
     if (!parts().appender.knowsTime()) {
       throw parts().appender.waitsForTime(lane.shard());
     }
@@ -171,7 +172,7 @@ final class OpenWrite implements ShardWriter.Opening, LogAppender.Logged {
       synchronized (this) {
         stamp = keyed;
       }
-      handOver(pending, keyed);
+      lanes.add(new LogAppender.Ready(this, lane, pending, keyed, false));
       return;
     }
     ShardWriter shard = parts().writer.shard(lane.shard());
@@ -210,40 +211,38 @@ final class OpenWrite implements ShardWriter.Opening, LogAppender.Logged {
     }
   }
 
-  private void handOver(Write pending, WriterStamp stamped) {
-    LogAppender.HandOver handOver =
-        parts()
-            .appender
-            .prepare(lane, pending, stamped, window == null && entry.idempotencyKey == null);
+  /** Commits the write to the log's next record. Returns false if it has ended instead. */
+  boolean handOver() {
     if (entry.deadline.passed()) {
       expire();
-      return;
+      return false;
     }
     synchronized (this) {
       if (ended) {
-        return;
+        return false;
       }
       handedOver = true;
       write = null;
     }
-    handOver.append(this);
     if (FaultPoint.ACKNOWLEDGE_EARLY.isPlanted()) {
       acknowledge(Position.pack(lane.incarnation(), 0));
     }
+    return true;
   }
 
-  @Override
-  public void logged(long position, Throwable failure) {
-    if (failure != null) {
-      if (WriteAnswers.error(failure).code() == ErrorCode.INDETERMINATE && takeSequence()) {
-        window.giveUp(stamp.getSequence(), this::leaveOrder);
-      } else {
-        closeSequence();
-        leaveOrder();
-      }
-      fail(failure);
-      return;
+  /** The log has failed for the write's record. Does not block. */
+  void notLogged(ByssusException error) {
+    if (error.code() == ErrorCode.INDETERMINATE && takeSequence()) {
+      window.giveUp(stamp.getSequence(), this::leaveOrder);
+    } else {
+      closeSequence();
+      leaveOrder();
     }
+    fail(error);
+  }
+
+  /** The log has stored the write's record. Does not block. */
+  void logged(long position) {
     boolean unwanted;
     synchronized (this) {
       logged = true;

@@ -174,15 +174,21 @@ final class StreamWrites {
       ByssusException error =
           new ByssusException(
               ErrorCode.OVERLOADED, "too many writes are waiting to be appended to the log");
-      drain(write -> write.fail(error), Long.MAX_VALUE);
+      do {
+        drain(write -> write.fail(error));
+      } while (!endsTask());
     }
   }
 
+  /** Writes share log records only with those that are ready now; none waits for more. */
   private void handOver() {
     WriteLanes lanes = new WriteLanes(parts.router);
     boolean finished = false;
     try {
-      finished = drain(write -> write.advance(lanes), WRITES_PER_TASK);
+      for (int done = 0; done < WRITES_PER_TASK && !finished; finished = endsTask()) {
+        done += drain(write -> write.advance(lanes));
+        lanes.flush(parts.appender);
+      }
     } finally {
       if (!finished) {
         startTask();
@@ -190,9 +196,10 @@ final class StreamWrites {
     }
   }
 
-  /** Applies a step to ready writes. Returns true if none is left, which ends the task. */
-  private boolean drain(Consumer<OpenWrite> step, long limit) {
-    for (long done = 0; done < limit; ) {
+  /** Applies a step to the ready writes, up to about one task's share. Returns their number. */
+  private int drain(Consumer<OpenWrite> step) {
+    int done = 0;
+    while (done < WRITES_PER_TASK) {
       List<OpenWrite> writes;
       synchronized (this) {
         if (!resumed.isEmpty()) {
@@ -201,14 +208,19 @@ final class StreamWrites {
         } else if (!ready.isEmpty()) {
           writes = ready.remove();
         } else {
-          handingOver = false;
-          return true;
+          break;
         }
       }
       writes.forEach(step);
       done += writes.size();
     }
-    return false;
+    return done;
+  }
+
+  /** Ends the task if no write is ready. Its writes must have been flushed, to keep their order. */
+  private synchronized boolean endsTask() {
+    handingOver = !resumed.isEmpty() || !ready.isEmpty();
+    return !handingOver;
   }
 
   void ended(OpenEntry entry) {

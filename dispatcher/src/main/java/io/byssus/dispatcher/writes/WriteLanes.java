@@ -3,13 +3,20 @@ package io.byssus.dispatcher.writes;
 import com.google.protobuf.ByteString;
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.proto.log.v1.NamespaceRules;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
-/** Caches the lanes of consecutive writes of one entry. Not thread-safe. */
+/**
+ * Collects the writes of one hand-over task by shard, and caches the lanes of consecutive writes of
+ * one entry. Not thread-safe.
+ */
 final class WriteLanes {
   private final WriteRouter router;
   private final Map<Integer, WriteLane> lanes = new HashMap<>();
+  private final Map<Integer, List<LogAppender.Ready>> collected = new LinkedHashMap<>();
   private OpenEntry cached;
   private ClusterImage image;
   private NamespaceRules rules;
@@ -41,6 +48,16 @@ final class WriteLanes {
       lanes.put(shard, lane);
     }
     return lane;
+  }
+
+  void add(LogAppender.Ready write) {
+    collected.computeIfAbsent(write.lane().shard(), shard -> new ArrayList<>()).add(write);
+  }
+
+  /** Hands the collected writes to the log. */
+  void flush(LogAppender appender) {
+    collected.values().forEach(appender::append);
+    collected.clear();
   }
 
   /** The cluster's format; call it after {@link #lane}. */

@@ -5,7 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.byssus.fakes.SingleWrites;
 import io.byssus.model.ErrorCode;
+import io.byssus.model.Formats;
+import io.byssus.model.WriteBlocks;
+import io.byssus.proto.admin.v1.Quota;
 import io.byssus.proto.kv.v1.WriteResult;
 import io.byssus.proto.log.v1.LogRecord;
 import io.byssus.testkit.RandomRuns;
@@ -37,6 +41,7 @@ class StreamWritesModelTest extends StreamScenario {
   }
 
   private void interleave(Random random) {
+    image = image(Quota.getDefaultInstance(), random.nextInt(4) == 0 ? 4 : Formats.WRITE_BLOCKS);
     deferred = new ArrayList<>();
     int sent = 0;
     for (int step = 0; step < 400; step++) {
@@ -76,24 +81,31 @@ class StreamWritesModelTest extends StreamScenario {
         put(sent + 1, "p", "key 0", ""),
         put(sent + 2, "p", "key 1", ""),
         put(sent + 3, "p", "key 2", ""));
-    assertEquals(logged + 3, log.records.size(), "no record is still held");
+    assertEquals(
+        3,
+        log.records.stream().skip(logged).mapToInt(WriteBlocks::count).sum(),
+        "no record is still held");
   }
 
   private void checkLog() {
-    Map<ByteString, Integer> previous = new HashMap<>();
+    record Logged(int index, LogRecord record) {}
+    Map<ByteString, Logged> previous = new HashMap<>();
     Set<Long> mayBeLogged = new HashSet<>();
     for (int i = 0; i < log.records.size(); i++) {
-      LogRecord record = log.records.get(i);
-      if (log.failures.get(i) != ErrorCode.LOG_UNAVAILABLE) {
-        mayBeLogged.add(number(record));
-      }
-      Integer before = previous.put(record.getWrite().getOperations(0).getSortKey(), i);
-      if (before != null) {
-        LogRecord earlier = log.records.get(before);
-        assertTrue(number(earlier) < number(record));
-        assertTrue(log.answeredAt.get(before) <= i, "two writes of a record were in flight");
-        if (log.failures.get(before) == ErrorCode.INDETERMINATE) {
-          assertTrue(record.getStamp().getLowestOpen() > earlier.getStamp().getSequence());
+      for (LogRecord record : SingleWrites.of(log.records.get(i))) {
+        if (log.failures.get(i) != ErrorCode.LOG_UNAVAILABLE) {
+          mayBeLogged.add(number(record));
+        }
+        Logged before =
+            previous.put(record.getWrite().getOperations(0).getSortKey(), new Logged(i, record));
+        if (before != null) {
+          LogRecord earlier = before.record();
+          assertTrue(number(earlier) < number(record));
+          assertTrue(
+              log.answeredAt.get(before.index()) <= i, "two writes of a record were in flight");
+          if (log.failures.get(before.index()) == ErrorCode.INDETERMINATE) {
+            assertTrue(record.getStamp().getLowestOpen() > earlier.getStamp().getSequence());
+          }
         }
       }
     }

@@ -7,11 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.client.ByssusClient;
 import io.byssus.client.ByssusClientException;
-import io.byssus.client.Consistency;
 import io.byssus.client.Key;
-import io.byssus.client.Namespace;
-import io.byssus.client.ReadOptions;
-import io.byssus.client.StoredRecord;
 import io.byssus.cluster.ClusterProcesses;
 import io.byssus.cluster.NodeRole;
 import io.byssus.cluster.ProcessesConfig;
@@ -224,7 +220,7 @@ final class RollingUpgradeTest {
         cluster -> {
           cluster.createNamespace("counted");
           cluster.createNamespace("deleted");
-          List<Counter> counters = new ArrayList<>();
+          List<CountingWriter> counters = new ArrayList<>();
           AtomicBoolean stop = new AtomicBoolean();
           try (ByssusClient client =
                   cluster.client().writeDeadline(LIMIT).adminDeadline(LIMIT).build();
@@ -235,10 +231,12 @@ final class RollingUpgradeTest {
             int deleted = client.admin().describeNamespace("deleted").id();
             client.admin().deleteNamespace("deleted");
             for (int i = 0; i < COUNTERS; i++) {
-              Counter counter = new Counter(client.namespace("counted"), "counter-" + i, stop);
-              counters.add(counter);
-              counter.start();
+              counters.add(
+                  CountingWriter.single(
+                      client.namespace("counted"), "counter-" + i, writePause, stop));
             }
+            counters.add(CountingWriter.streamed(client.namespace("counted"), writePause, stop));
+            counters.forEach(Thread::start);
             try {
               prepare.run(cluster, operator);
               upgrade(cluster, released, client, format);
@@ -248,8 +246,8 @@ final class RollingUpgradeTest {
             } finally {
               stop.set(true);
             }
-            for (Counter counter : counters) {
-              counter.check();
+            for (CountingWriter counter : counters) {
+              counter.check(LIMIT);
             }
           }
           Replicas.assertEqual(cluster);
@@ -329,50 +327,5 @@ final class RollingUpgradeTest {
 
   private static void stop(ClusterProcesses processes, String node) {
     assertTrue(processes.stop(node, Duration.ofSeconds(30)), node + " ends by itself");
-  }
-
-  /** Counts in one record; each increment that was answered took effect exactly once. */
-  private final class Counter extends Thread {
-    private final Namespace namespace;
-    private final Key key;
-    private final AtomicBoolean stop;
-    private long added;
-    private Throwable failure;
-
-    Counter(Namespace namespace, String name, AtomicBoolean stop) {
-      super(name);
-      setDaemon(true);
-      this.namespace = namespace;
-      this.key = Key.of(name);
-      this.stop = stop;
-    }
-
-    @Override
-    public void run() {
-      try {
-        while (!stop.get()) {
-          long sum = namespace.increment(key, 1).sum().orElseThrow();
-          added++;
-          if (sum != added) {
-            throw new AssertionError(key + " is " + sum + " after " + added + " increments");
-          }
-          Thread.sleep(writePause.toMillis());
-        }
-      } catch (InterruptedException | RuntimeException | AssertionError e) {
-        failure = e;
-      }
-    }
-
-    void check() throws InterruptedException {
-      join(LIMIT.toMillis());
-      if (failure != null) {
-        throw new AssertionError(getName() + " failed", failure);
-      }
-      assertTrue(added > 0, getName() + " added something");
-      ReadOptions strong = ReadOptions.defaults().withConsistency(Consistency.LINEARIZABLE);
-      assertEquals(
-          Long.toString(added),
-          namespace.get(key, strong).map(StoredRecord::valueUtf8).orElse("absent"));
-    }
   }
 }

@@ -8,6 +8,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.byssus.model.Formats;
 import io.byssus.model.Limits;
 import io.byssus.model.Position;
+import io.byssus.model.WriteBlocks;
 import io.byssus.proto.log.v1.Condition;
 import io.byssus.proto.log.v1.Lifetime;
 import io.byssus.proto.log.v1.LogRecord;
@@ -72,7 +73,7 @@ public final class LogRecordCodec {
     return switch (record.getBodyCase()) {
       case BODY_NOT_SET, LOAD_FILES ->
           new Newer("the record is of a kind that this release does not support");
-      case WRITE -> checkWrite(record);
+      case WRITE, BLOCK -> checkWrites(record);
       case NAMESPACE_CONFIG ->
           record.hasNamespaceRules()
               ? new Readable(record)
@@ -103,10 +104,16 @@ public final class LogRecordCodec {
     return new Readable(record);
   }
 
-  private static DecodedRecord checkWrite(LogRecord record) {
-    String problem = stampProblem(record.hasStamp(), record.getStamp());
-    if (problem == null) {
-      problem = writeProblem(record.getWrite());
+  private static DecodedRecord checkWrites(LogRecord record) {
+    String problem = record.hasStamp() ? null : "a write without a writer stamp";
+    if (problem == null && record.hasBlock()) {
+      problem = WriteBlocks.problem(record.getBlock(), record.getStamp());
+    }
+    for (int i = 0; problem == null && i < WriteBlocks.count(record); i++) {
+      problem = stampProblem(WriteBlocks.stamp(record, i));
+      if (problem == null) {
+        problem = writeProblem(WriteBlocks.write(record, i));
+      }
     }
     if (problem == null && record.getNamespaceId() == 0) {
       problem = "a write without a namespace";
@@ -114,10 +121,7 @@ public final class LogRecordCodec {
     return problem == null ? new Readable(record) : new Undecodable(problem);
   }
 
-  private static String stampProblem(boolean present, WriterStamp stamp) {
-    if (!present) {
-      return "a write without a writer stamp";
-    }
+  private static String stampProblem(WriterStamp stamp) {
     long sequence = stamp.getSequence();
     long lowestOpen = stamp.getLowestOpen();
     if (sequence < 1 || lowestOpen < 1 || lowestOpen > sequence) {
@@ -179,7 +183,7 @@ public final class LogRecordCodec {
     if (unknown(record)
         || unknown(record.getStamp())
         || unknown(record.getNamespaceRules())
-        || unknown(record.getWrite())
+        || unknown(record.getBlock())
         || unknown(record.getIncarnationStart())
         || unknown(record.getNamespaceConfig())
         || unknown(record.getBarrier())
@@ -187,7 +191,19 @@ public final class LogRecordCodec {
         || unknown(record.getNamespaceDrop())) {
       return true;
     }
-    for (Operation operation : record.getWrite().getOperationsList()) {
+    for (int i = 0; i < WriteBlocks.count(record); i++) {
+      if (hasUnknownFields(WriteBlocks.write(record, i))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean hasUnknownFields(Write write) {
+    if (unknown(write)) {
+      return true;
+    }
+    for (Operation operation : write.getOperationsList()) {
       if (unknown(operation)
           || unknown(operation.getDelete())
           || unknown(operation.getIncrement())

@@ -189,11 +189,11 @@ final class ReplayLoop implements AutoCloseable {
       if (metForeign) {
         return;
       }
-      deliver(records);
+      int entries = deliver(records);
       if (whenCaughtUp != null) {
         passOnCaughtUp();
       } else if (!records.isEmpty() && records.partitions().stream().allMatch(this::isAtEnd)) {
-        pause(ApplyPace.fetchPauseNanos(records.count()));
+        pause(ApplyPace.fetchPauseNanos(entries));
       }
     } catch (WakeupException e) {
       // Somebody has a command, or a paused shard has room again.
@@ -285,7 +285,8 @@ final class ReplayLoop implements AutoCloseable {
     }
   }
 
-  private void deliver(ConsumerRecords<byte[], byte[]> records) {
+  private int deliver(ConsumerRecords<byte[], byte[]> records) {
+    int taken = 0;
     for (TopicPartition partition : records.partitions()) {
       corruptFetches.remove(partition);
       ShardFeed feed = feeds.get(partition);
@@ -302,12 +303,13 @@ final class ReplayLoop implements AutoCloseable {
                 record.timestamp(),
                 record.value()));
       }
-      feed.offer(entries);
+      taken += feed.offer(entries);
       if (feed.full() || feed.over()) {
         paused.add(partition);
         consumer.pause(Set.of(partition));
       }
     }
+    return taken;
   }
 
   private void passOnCaughtUp() {

@@ -1,5 +1,6 @@
 package io.byssus.wal;
 
+import io.byssus.model.WriteBlocks;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +12,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The bounded queue between a {@link ReplayLoop}, which fills it, and the threads that apply, at
  * most one of which empties it at a time. Whatever came in while one batch was applied, and while
- * the shard rested after it, is the next batch: {@link ApplyPace}.
+ * the shard rested after it, is the next batch: {@link ApplyPace}. A block counts as one entry for
+ * each of its writes.
  */
 final class ShardFeed {
   private static final Logger log = LoggerFactory.getLogger(ShardFeed.class);
@@ -25,7 +27,7 @@ final class ShardFeed {
   private final FeedBudget budget;
   private final LongSupplier nanoTime;
   private final ApplyPace pace = new ApplyPace();
-  private final ArrayDeque<LogEntry> queue = new ArrayDeque<>();
+  private final ArrayDeque<Queued> queue = new ArrayDeque<>();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private long nextOffset;
   private int lastEpoch;
@@ -33,10 +35,15 @@ final class ShardFeed {
   private Runnable onDrained = () -> {};
   private Runnable onAwaited = () -> {};
   private long queuedBytes;
+  private int queuedEntries;
   private boolean applying;
   private boolean resting;
   private boolean full;
   private boolean over;
+
+  private record Queued(LogEntry entry, int weight) {}
+
+  private record Batch(List<LogEntry> entries, int weight) {}
 
   ShardFeed(ReplayTarget target, ApplyLanes lanes, FeedBudget budget, LongSupplier nanoTime) {
     this.target = target;
@@ -85,36 +92,46 @@ final class ShardFeed {
     onAwaited = action;
   }
 
-  /** Takes entries, after the last applied one if it is compared. Called by one loop at a time. */
-  void offer(List<LogEntry> entries) {
+  /**
+   * Takes entries, after the last applied one if it is compared. Called by one loop at a time.
+   *
+   * @return the number of entries taken
+   */
+  int offer(List<LogEntry> entries) {
     if (!comparesLast()) {
-      enqueue(entries);
-    } else if (entries.get(0).leaderEpoch() == lastEpoch()) {
-      endComparison();
-      enqueue(entries.subList(1, entries.size()));
-    } else {
-      halt(
-          HaltReason.EPOCH_CONTRADICTED,
-          "the log's record at offset %d differs from the one that this replica applied"
-              .formatted(entries.get(0).offset()));
+      return enqueue(entries);
     }
+    if (entries.get(0).leaderEpoch() == lastEpoch()) {
+      endComparison();
+      return enqueue(entries.subList(1, entries.size()));
+    }
+    halt(
+        HaltReason.EPOCH_CONTRADICTED,
+        "the log's record at offset %d differs from the one that this replica applied"
+            .formatted(entries.get(0).offset()));
+    return 0;
   }
 
-  private synchronized void enqueue(List<LogEntry> entries) {
+  private synchronized int enqueue(List<LogEntry> entries) {
     // Only applying a batch ends the state "full", so an empty queue must not enter it.
     if (over || entries.isEmpty()) {
-      return;
+      return 0;
     }
     long before = queuedBytes;
+    int taken = 0;
     for (LogEntry entry : entries) {
-      queue.addLast(entry);
+      int weight = WriteBlocks.weight(entry.bytes());
+      queue.addLast(new Queued(entry, weight));
+      taken += weight;
       queuedBytes += size(entry);
       nextOffset = entry.offset() + 1;
       lastEpoch = entry.leaderEpoch();
     }
     budget.take(queuedBytes - before);
-    full = full || queuedBytes >= FULL_BYTES || queue.size() >= FULL_ENTRIES || budget.exceeded();
+    queuedEntries += taken;
+    full = full || queuedBytes >= FULL_BYTES || queuedEntries >= FULL_ENTRIES || budget.exceeded();
     schedule();
+    return taken;
   }
 
   /** Whether the loop should fetch no more for now. */
@@ -132,6 +149,7 @@ final class ShardFeed {
     queue.clear();
     budget.giveBack(queuedBytes);
     queuedBytes = 0;
+    queuedEntries = 0;
     if (!applying) {
       ended.complete(null);
     }
@@ -161,7 +179,7 @@ final class ShardFeed {
     }
     boolean hurried = full || target.isAwaited();
     long now = nanoTime.getAsLong();
-    long rest = hurried ? 0 : pace.restNanos(queue.size(), queuedBytes, now);
+    long rest = hurried ? 0 : pace.restNanos(queuedEntries, queuedBytes, now);
     if (rest <= 0) {
       applying = true;
       lanes.execute(this::applyOne);
@@ -177,10 +195,10 @@ final class ShardFeed {
   }
 
   private void applyOne() {
-    List<LogEntry> batch = take();
+    Batch batch = take();
     try {
-      if (!batch.isEmpty()) {
-        target.apply(batch);
+      if (!batch.entries().isEmpty()) {
+        target.apply(batch.entries());
       }
     } catch (ReplayHaltedException e) {
       log.error("replay halted: shard={} reason={}", target.shard(), e.reason(), e);
@@ -192,7 +210,7 @@ final class ShardFeed {
     Runnable drained = null;
     synchronized (this) {
       applying = false;
-      pace.applied(batch.size(), nanoTime.getAsLong());
+      pace.applied(batch.weight(), nanoTime.getAsLong());
       if (over) {
         ended.complete(null);
       } else if (full && hasRoom()) {
@@ -209,21 +227,24 @@ final class ShardFeed {
   private boolean hasRoom() {
     return queue.isEmpty()
         || (queuedBytes <= FULL_BYTES / 2
-            && queue.size() <= FULL_ENTRIES / 2
+            && queuedEntries <= FULL_ENTRIES / 2
             && !budget.exceeded());
   }
 
-  private synchronized List<LogEntry> take() {
+  private synchronized Batch take() {
     List<LogEntry> batch = new ArrayList<>(Math.min(queue.size(), MAX_BATCH_ENTRIES));
     long bytes = 0;
-    while (!queue.isEmpty() && batch.size() < MAX_BATCH_ENTRIES && bytes < MAX_BATCH_BYTES) {
-      LogEntry entry = queue.removeFirst();
-      batch.add(entry);
-      bytes += size(entry);
+    int weight = 0;
+    while (!queue.isEmpty() && weight < MAX_BATCH_ENTRIES && bytes < MAX_BATCH_BYTES) {
+      Queued next = queue.removeFirst();
+      batch.add(next.entry());
+      bytes += size(next.entry());
+      weight += next.weight();
     }
+    queuedEntries -= weight;
     queuedBytes -= bytes;
     budget.giveBack(bytes);
-    return batch;
+    return new Batch(batch, weight);
   }
 
   private static long size(LogEntry entry) {

@@ -19,6 +19,7 @@ import io.byssus.proto.log.v1.Operation;
 import io.byssus.proto.log.v1.Tick;
 import io.byssus.proto.log.v1.Unending;
 import io.byssus.proto.log.v1.Write;
+import io.byssus.proto.log.v1.WriteBlock;
 import io.byssus.proto.log.v1.WriterStamp;
 import io.byssus.wal.DecodedRecord.Newer;
 import io.byssus.wal.DecodedRecord.Readable;
@@ -131,6 +132,34 @@ class LogRecordCodecTest {
   @Test
   void aConflictRuleThatIsNotKnownHalts() {
     isNewer(write(put()).setNamespaceRules(rules().setConflictRuleValue(99)));
+  }
+
+  @Test
+  void aBlockIsReadOnlyIfAllOfItIsValid() {
+    Operation.Builder other = put().setSortKey(VALUE);
+    LogRecord.Builder valid = block(put(), other);
+    isReadable(valid);
+    isUndecodable(block());
+    isUndecodable(block(put(), put()));
+    isUndecodable(block(put(), other.clone().clearPut()));
+    isUndecodable(valid.clone().clearStamp());
+    isUndecodable(valid.clone().setStamp(valid.getStamp().toBuilder().setWriteHash(1)));
+    isUndecodable(valid.clone().setBlock(valid.getBlock().toBuilder().clearLowestOpenDeltas()));
+    isUndecodable(valid.clone().setBlock(valid.getBlock().toBuilder().setSequenceDeltas(1, 1_024)));
+    isNewer(valid.clone().setBlock(valid.getBlock().toBuilder().setUnknownFields(UNKNOWN)));
+    isNewer(block(put(), other.setUnknownFields(UNKNOWN)));
+  }
+
+  private static LogRecord.Builder block(Operation.Builder... operations) {
+    WriteBlock.Builder block = WriteBlock.newBuilder();
+    for (Operation.Builder operation : operations) {
+      block
+          .addSequenceDeltas(block.getWritesCount())
+          .addLowestOpenDeltas(0)
+          .addAcceptUntilDeltas(0);
+      block.addWrites(write(operation).getWrite());
+    }
+    return write(put()).setFormatVersion(5).setBlock(block);
   }
 
   private static LogRecord.Builder record() {

@@ -1,7 +1,8 @@
 package io.byssus.storage;
 
 /**
- * How many log records of each fate a shard has applied since it was opened.
+ * How many log records of each fate a shard has applied since it was opened. Each write of a block
+ * counts.
  *
  * @param writes writes that took effect
  * @param failed writes that took no effect because a condition did not hold or an operation could

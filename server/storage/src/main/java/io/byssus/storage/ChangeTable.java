@@ -99,14 +99,21 @@ final class ChangeTable {
     dueMillis = Math.min(dueMillis, writer.dueMillis());
   }
 
+  /** A block has the limits of its writes together, so that it does not let a backlog grow. */
+  static int maxExpiries(boolean tick, int writes) {
+    return tick
+        ? EXPIRIES_PER_TICK
+        : Math.min(EXPIRIES_PER_TICK, EXPIRIES_PER_RECORD * Math.max(1, writes));
+  }
+
   /** Trims changes and writes those of expired records. Called before each log record's body. */
-  void advance(long position, long clockMillis, boolean tick) {
+  void advance(long position, long clockMillis, int maxExpiries) {
     if (clockMillis < dueMillis) {
       return;
     }
     dueMillis = Long.MAX_VALUE;
     for (ChangeWriter writer : writers.values()) {
-      writer.advance(position, clockMillis, tick ? EXPIRIES_PER_TICK : EXPIRIES_PER_RECORD);
+      writer.advance(position, clockMillis, maxExpiries);
       wrote(writer);
     }
   }

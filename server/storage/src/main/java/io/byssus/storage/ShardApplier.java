@@ -3,11 +3,13 @@ package io.byssus.storage;
 import io.byssus.model.Formats;
 import io.byssus.model.Position;
 import io.byssus.model.StampTimes;
+import io.byssus.model.WriteBlocks;
 import io.byssus.proto.internal.v1.OutcomeKind;
 import io.byssus.proto.internal.v1.WriteOutcome;
 import io.byssus.proto.log.v1.IncarnationStart;
 import io.byssus.proto.log.v1.LogRecord;
 import io.byssus.proto.log.v1.NamespaceRules;
+import io.byssus.proto.log.v1.Write;
 import io.byssus.proto.log.v1.WriterStamp;
 import io.byssus.runtime.FaultPoint;
 import io.byssus.wal.DecodedRecord;
@@ -247,7 +249,8 @@ final class ShardApplier {
   }
 
   private void applyRecord(LogRecord record, LogEntry entry) {
-    if (record.hasWrite()) {
+    int count = WriteBlocks.count(record);
+    if (count > 0) {
       checkRulesKnown(record, entry.offset());
     }
     if (record.hasIncarnationStart()) {
@@ -263,9 +266,17 @@ final class ShardApplier {
     if (record.hasNamespaceRules()) {
       install(record.getNamespaceRules(), position);
     }
-    changes.advance(position, clockMillis, record.hasTick());
+    changes.advance(position, clockMillis, ChangeTable.maxExpiries(record.hasTick(), count));
     switch (record.getBodyCase()) {
-      case WRITE -> applyWrite(record, entry.offset());
+      case WRITE, BLOCK -> {
+        for (int i = 0; i < count; i++) {
+          applyWrite(
+              record.getNamespaceId(),
+              WriteBlocks.stamp(record, i),
+              WriteBlocks.write(record, i),
+              entry.offset());
+        }
+      }
       case NAMESPACE_DROP -> drop(record.getNamespaceId());
       case NAMESPACE_CONFIG, INCARNATION_START, BARRIER, TICK, DIGEST -> other++;
       case BODY_NOT_SET -> throw new IllegalStateException("a record without a body");
@@ -320,17 +331,16 @@ final class ShardApplier {
     incarnation = Math.max(incarnation, start.getIncarnation());
   }
 
-  private void applyWrite(LogRecord record, long offset) {
-    if (clockMillis > record.getStamp().getAcceptUntilMs()) {
+  private void applyWrite(int namespaceId, WriterStamp stamp, Write write, long offset) {
+    if (clockMillis > stamp.getAcceptUntilMs()) {
       expired++;
       return;
     }
-    if (namespaces.isDropped(record.getNamespaceId())) {
+    if (namespaces.isDropped(namespaceId)) {
       dropped++;
-      writers.refuse(record.getStamp(), clockMillis);
+      writers.refuse(stamp, clockMillis);
       return;
     }
-    WriterStamp stamp = record.getStamp();
     WriterWindow.Verdict verdict =
         stamp.getWriteHash() == 0
             ? writers.admit(stamp, clockMillis)
@@ -339,12 +349,12 @@ final class ShardApplier {
       case DUPLICATE -> duplicates++;
       case BELOW_FLOOR -> belowFloor++;
       case APPLY -> {
-        decide(record, offset);
+        decide(namespaceId, stamp, write, offset);
         return;
       }
     }
     if (FaultPoint.IGNORE_WRITER_WINDOWS.isPlanted()) {
-      decide(record, offset);
+      decide(namespaceId, stamp, write, offset);
     }
   }
 
@@ -352,27 +362,22 @@ final class ShardApplier {
    * A failed or unknown outcome is kept whether it was asked for or not: the writer's window alone
    * would say that it took effect.
    */
-  private void decide(LogRecord record, long offset) {
+  private void decide(int namespaceId, WriterStamp stamp, Write write, long offset) {
     writes++;
     if (FaultPoint.SKIP_WRITE.isPlantedAt(offset)) {
       return;
     }
     WriteOutcome outcome =
-        writeApplier.apply(
-            record.getNamespaceId(),
-            record.getWrite(),
-            Position.pack(incarnation, offset),
-            clockMillis);
+        writeApplier.apply(namespaceId, write, Position.pack(incarnation, offset), clockMillis);
     boolean refused = outcome.getKind() == OutcomeKind.OUTCOME_FAILED;
     if (refused) {
       writes--;
       failed++;
     }
-    if (record.getStamp().getWriteHash() != 0) {
-      keyed.keep(record.getStamp(), outcome, clockMillis);
-    } else if (outcome.getKind() != OutcomeKind.OUTCOME_APPLIED
-        || record.getWrite().getKeepOutcome()) {
-      writers.keepOutcome(record.getStamp(), outcome, batch);
+    if (stamp.getWriteHash() != 0) {
+      keyed.keep(stamp, outcome, clockMillis);
+    } else if (outcome.getKind() != OutcomeKind.OUTCOME_APPLIED || write.getKeepOutcome()) {
+      writers.keepOutcome(stamp, outcome, batch);
     }
   }
 

@@ -44,24 +44,25 @@ final class ChangeModel {
   }
 
   void apply(LogRecord record, long offset, long appendTime) {
-    int appliedBefore = shard.appliedWrites;
+    List<LogRecord> writes = ShardModel.singles(record);
     // The body is left out first, so that a retention begins with the state before the write.
     shard.apply(
-        record.hasWrite() ? record.toBuilder().clearWrite().build() : record, offset, appendTime);
+        writes.isEmpty() ? record : record.toBuilder().clearBody().build(), offset, appendTime);
     position = Position.pack(shard.incarnation, offset);
     histories.keySet().removeIf(id -> retention(id) == 0);
     for (int id : shard.rules.keySet()) {
       if (retention(id) != 0) {
         History history = histories.computeIfAbsent(id, this::begin);
         age(history, retention(id));
-        expire(history, record.hasTick() ? 10_000 : 100);
+        expire(history, record.hasTick() ? 10_000 : 100 * Math.max(1, writes.size()));
       }
     }
-    if (record.hasWrite()) {
-      shard.apply(record, offset, appendTime);
+    for (LogRecord write : writes) {
+      int appliedBefore = shard.appliedWrites;
+      shard.apply(write, offset, appendTime);
       History history = histories.get(record.getNamespaceId());
       if (history != null && shard.appliedWrites > appliedBefore) {
-        record.getWrite().getOperationsList().forEach(each -> compare(history, record, each));
+        write.getWrite().getOperationsList().forEach(each -> compare(history, write, each));
       }
     }
   }

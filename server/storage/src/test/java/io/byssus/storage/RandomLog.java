@@ -1,6 +1,7 @@
 package io.byssus.storage;
 
 import com.google.protobuf.ByteString;
+import io.byssus.model.WriteBlocks;
 import io.byssus.proto.log.v1.Barrier;
 import io.byssus.proto.log.v1.Condition;
 import io.byssus.proto.log.v1.ConflictRule;
@@ -30,8 +31,8 @@ import java.util.random.RandomGenerator;
 
 /**
  * A log with every kind of record: writes of every kind under both conflict rules and changing
- * rules, copies of writes, closed and late ones, ticks, barriers, drops, new incarnations, rubbish.
- * Few keys, values and versions, so that they meet.
+ * rules, blocks, copies of writes, closed and late ones, ticks, barriers, drops, new incarnations,
+ * rubbish. Few keys, values and versions, so that they meet.
  */
 final class RandomLog {
   static final List<ByteString> PARTITIONS =
@@ -199,7 +200,34 @@ final class RandomLog {
     return rules.build();
   }
 
+  /** Appends a write, or a block of one writer's writes. */
   private void write(int namespace) {
+    int writer = random.nextInt(sequences.length);
+    WriteBlocks.Builder block = new WriteBlocks.Builder();
+    for (int i = random.nextInt(4) == 0 ? 6 : 1; i > 0; i--) {
+      Write write = nextWrite(namespace);
+      WriterStamp stamp = stamp(writer);
+      if (!block.reserve(write, stamp)) {
+        break;
+      }
+      block.add(write, stamp);
+    }
+    LogRecord.Builder record =
+        LogRecord.newBuilder()
+            .setNamespaceId(namespace)
+            .setRulesVersion(Math.max(1, rulesVersions[namespace - 1]));
+    if (rulesVersions[namespace - 1] == 0) {
+      record.setNamespaceRules(newRules(namespace));
+    }
+    append(block.setBody(record));
+    writes.add(record.build());
+    if (record.hasBlock()) {
+      // A retry may also arrive without the other writes of its block.
+      writes.addAll(ShardModel.singles(record.build()));
+    }
+  }
+
+  private Write nextWrite(int namespace) {
     Write.Builder write =
         Write.newBuilder()
             .setPartitionKey(PARTITIONS.get(random.nextInt(PARTITIONS.size())))
@@ -222,17 +250,7 @@ final class RandomLog {
       write.setPartitionKey(PARTITIONS.get(0));
       followUps--;
     }
-    LogRecord.Builder record =
-        LogRecord.newBuilder()
-            .setNamespaceId(namespace)
-            .setRulesVersion(Math.max(1, rulesVersions[namespace - 1]))
-            .setStamp(stamp())
-            .setWrite(write);
-    if (rulesVersions[namespace - 1] == 0) {
-      record.setNamespaceRules(newRules(namespace));
-    }
-    append(record);
-    writes.add(record.build());
+    return write.build();
   }
 
   /** Replaces a write's operations. The keys that other writes use expire last. */
@@ -249,8 +267,7 @@ final class RandomLog {
     SORT_KEYS.forEach(sortKey -> write.addOperations(put.setSortKey(sortKey).build()));
   }
 
-  private WriterStamp stamp() {
-    int writer = random.nextInt(sequences.length);
+  private WriterStamp stamp(int writer) {
     long sequence =
         random.nextInt(8) > 0
             ? sequences[writer] + 1

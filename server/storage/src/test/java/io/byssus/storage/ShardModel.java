@@ -2,6 +2,7 @@ package io.byssus.storage;
 
 import com.google.protobuf.ByteString;
 import io.byssus.model.Position;
+import io.byssus.model.WriteBlocks;
 import io.byssus.proto.internal.v1.OutcomeKind;
 import io.byssus.proto.internal.v1.WriteOutcome;
 import io.byssus.proto.kv.v1.WriteFailure;
@@ -17,10 +18,12 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /**
  * What a shard is meant to be, said as plainly as possible: maps in memory, everything that ends
@@ -63,9 +66,19 @@ final class ShardModel {
       rules.remove(record.getNamespaceId());
       records.remove(record.getNamespaceId());
     }
-    if (record.hasWrite()) {
-      write(record, Position.pack(incarnation, offset));
-    }
+    singles(record).forEach(single -> write(single, Position.pack(incarnation, offset)));
+  }
+
+  /** One record for each write of a log record. */
+  static List<LogRecord> singles(LogRecord record) {
+    return IntStream.range(0, WriteBlocks.count(record))
+        .mapToObj(
+            i ->
+                record.toBuilder()
+                    .setStamp(WriteBlocks.stamp(record, i))
+                    .setWrite(WriteBlocks.write(record, i))
+                    .build())
+        .toList();
   }
 
   private void install(NamespaceRules brought) {

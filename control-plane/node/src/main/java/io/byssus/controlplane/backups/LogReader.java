@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.byssus.controlplane.log.LogProvisioner;
 import io.byssus.controlplane.state.Catalog;
 import io.byssus.model.StampTimes;
+import io.byssus.model.WriteBlocks;
 import io.byssus.proto.internal.v1.ShardSnapshot;
 import io.byssus.proto.log.v1.LogRecord;
 import java.time.Duration;
@@ -125,7 +126,7 @@ final class LogReader implements AutoCloseable {
     for (long next = from; next < to; ) {
       for (ConsumerRecord<byte[], byte[]> record : poll()) {
         next = record.offset() + 1;
-        writes += next <= to && parse(record).hasWrite() ? 1 : 0;
+        writes += next <= to ? WriteBlocks.count(parse(record)) : 0;
       }
     }
     return writes;

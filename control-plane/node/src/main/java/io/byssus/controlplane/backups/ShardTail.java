@@ -3,6 +3,7 @@ package io.byssus.controlplane.backups;
 import com.google.protobuf.UnsafeByteOperations;
 import io.byssus.controlplane.state.TailNamespaces;
 import io.byssus.model.Formats;
+import io.byssus.model.WriteBlocks;
 import io.byssus.proto.internal.v1.ShardSnapshot;
 import io.byssus.proto.internal.v1.TailRecord;
 import io.byssus.proto.log.v1.LogRecord;
@@ -135,7 +136,7 @@ record ShardTail(
           copy.setValue(replayed.toByteString());
         }
         clockMs = Math.max(clockMs, LogReader.clockMs(entry, record));
-        writes += record.hasWrite() ? 1 : 0;
+        writes += WriteBlocks.count(record);
       }
       upload.add(copy.build());
       nextOffset = entry.offset() + 1;

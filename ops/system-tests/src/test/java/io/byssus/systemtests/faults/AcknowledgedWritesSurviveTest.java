@@ -100,6 +100,7 @@ final class AcknowledgedWritesSurviveTest {
     counted.accept(report);
     assertNothingIsWrong(report);
     assertTrue(report.journal().ended(Fate.ACKNOWLEDGED) >= least);
+    assertTrue(report.looked().blocks() > 0, "the log has no blocks");
   }
 
   private static void assertNothingIsWrong(SurvivalRun.Report report) {

@@ -38,7 +38,7 @@ public final class JournaledLoad implements AutoCloseable {
   private final Findings findings = new Findings();
   private Optional<Load> running = Optional.empty();
   private int starts;
-  private SurvivalCheck.Looked checked = new SurvivalCheck.Looked(0, 0, 0, 0);
+  private SurvivalCheck.Looked checked = new SurvivalCheck.Looked(0, 0, 0, 0, 0);
 
   /**
    * Creates the namespace, without starting the load.

@@ -1,6 +1,7 @@
 package io.byssus.systemtests.faults;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.byssus.fakes.SingleWrites;
 import io.byssus.model.Position;
 import io.byssus.proto.log.v1.LogRecord;
 import io.byssus.proto.log.v1.Operation;
@@ -27,6 +28,7 @@ final class LogModel {
   private long clockMillis;
   private long writes;
   private long copies;
+  private long blocks;
 
   /** Is told of every write that takes effect, in order. */
   interface Effects {
@@ -62,9 +64,12 @@ final class LogModel {
         Math.max(
             clockMillis,
             Math.min(appendTimeMillis, record.getWriterTimeMs() + WRITER_CLOCK_LEAD_MILLIS));
-    if (record.hasWrite() && mayTakeEffect(record.getStamp())) {
-      writes++;
-      takeEffect(record, Position.pack(incarnation, offset));
+    blocks += record.hasBlock() ? 1 : 0;
+    for (LogRecord single : SingleWrites.of(record)) {
+      if (mayTakeEffect(single.getStamp())) {
+        writes++;
+        takeEffect(single, Position.pack(incarnation, offset));
+      }
     }
   }
 
@@ -106,6 +111,10 @@ final class LogModel {
   /** How many writes took effect. */
   long writes() {
     return writes;
+  }
+
+  long blocks() {
+    return blocks;
   }
 
   /** How many came again, or too late, and were to be ignored. */

@@ -15,11 +15,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 
 /**
- * One SDK client that writes records of its own: puts, removals and batches, now and then with
- * {@code APPLIED}. Several writes of one record may be asked for at once; the SDK keeps their
- * order.
+ * One SDK client that writes records of its own: puts, removals, batches and bursts that share a
+ * block, now and then with {@code APPLIED}. Several writes of one record may be asked for at once;
+ * the SDK keeps their order.
  */
 final class SdkWriter {
   private static final int SORT_KEYS = 6;
@@ -74,6 +75,12 @@ final class SdkWriter {
         random.nextInt(8) == 0
             ? WriteOptions.defaults().withAcknowledgement(Acknowledgement.APPLIED)
             : WriteOptions.defaults();
+    if (kind >= 97) {
+      return CompletableFuture.allOf(
+          IntStream.range(0, SORT_KEYS)
+              .mapToObj(sort -> single(name(partition, sort), false, partition, options))
+              .toArray(CompletableFuture[]::new));
+    }
     return kind < 15
         ? batch(partition, random, options)
         : single(name(partition, random.nextInt(SORT_KEYS)), kind < 25, partition, options);

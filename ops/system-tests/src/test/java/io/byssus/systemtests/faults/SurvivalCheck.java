@@ -51,8 +51,9 @@ final class SurvivalCheck {
    * @param records how many records they hold together
    * @param writes how many writes took effect, by the log
    * @param copies how many records of the log were copies that must have no effect
+   * @param blocks how many records of the log were blocks
    */
-  record Looked(int replicas, long records, long writes, long copies) {}
+  record Looked(int replicas, long records, long writes, long copies, long blocks) {}
 
   Looked run() throws InterruptedException {
     try (WholeLog log = new WholeLog(cluster.kafka(), TestCluster.WAL_TOPIC, cluster.shards())) {
@@ -60,14 +61,16 @@ final class SurvivalCheck {
       EffectCheck<RecordName> effects = new EffectCheck<>(journal, violations);
       long writes = 0;
       long ignored = 0;
+      long blocks = 0;
       for (List<ReplicaCopy> shard : copies.values()) {
         LogModel model = model(log, shard.get(0), effects);
         writes += model.writes();
         ignored += model.copies();
+        blocks += model.blocks();
         compare(shard, "the log", model.state());
       }
       effects.finish();
-      return compareWithJournal(copies, writes, ignored);
+      return compareWithJournal(copies, writes, ignored, blocks);
     }
   }
 
@@ -76,12 +79,12 @@ final class SurvivalCheck {
     try (WholeLog log = new WholeLog(cluster.kafka(), cluster.logTopic(), cluster.shards())) {
       Map<Integer, List<ReplicaCopy>> copies = dumpAtRest(log);
       copies.values().forEach(shard -> compare(shard, shard.get(0).name(), shard.get(0).state()));
-      return compareWithJournal(copies, 0, 0);
+      return compareWithJournal(copies, 0, 0, 0);
     }
   }
 
   private Looked compareWithJournal(
-      Map<Integer, List<ReplicaCopy>> copies, long writes, long ignored) {
+      Map<Integer, List<ReplicaCopy>> copies, long writes, long ignored, long blocks) {
     Map<String, Map<RecordName, Seen>> byRank = new TreeMap<>();
     long records = 0;
     int replicas = 0;
@@ -96,7 +99,7 @@ final class SurvivalCheck {
     StateCheck<RecordName> state = new StateCheck<>(journal, violations);
     byRank.forEach(state::copy);
     state.finish();
-    return new Looked(replicas, records, writes, ignored);
+    return new Looked(replicas, records, writes, ignored, blocks);
   }
 
   /**

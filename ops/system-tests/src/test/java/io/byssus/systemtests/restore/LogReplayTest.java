@@ -28,6 +28,7 @@ import io.byssus.client.backups.RestoredCluster;
 import io.byssus.cluster.ClusterProcesses;
 import io.byssus.cluster.NodeRole;
 import io.byssus.cluster.ProcessesConfig;
+import io.byssus.fakes.SingleWrites;
 import io.byssus.proto.log.v1.LogRecord;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.systemtests.CommandResult;
@@ -213,7 +214,8 @@ final class LogReplayTest {
         List<byte[]> increments = new ArrayList<>();
         while (log.position(partition) < end) {
           for (ConsumerRecord<byte[], byte[]> entry : log.poll(Duration.ofMillis(100))) {
-            if (LogRecord.parseFrom(entry.value()).getWrite().getOperationsList().stream()
+            if (SingleWrites.of(LogRecord.parseFrom(entry.value())).stream()
+                .flatMap(single -> single.getWrite().getOperationsList().stream())
                 .anyMatch(operation -> operation.hasIncrement())) {
               increments.add(entry.value());
             }
