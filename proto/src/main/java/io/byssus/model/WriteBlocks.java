@@ -16,7 +16,7 @@ public final class WriteBlocks {
   /** Part of the log's format. */
   private static final int MAX_OPERATIONS = 1_000;
 
-  /** A larger block saves no more, and would not fit into a batch of the producer. */
+  /** A larger block saves no more work, and would not fit into a batch of the producer. */
   private static final int MAX_BYTES = 60 * 1024;
 
   private WriteBlocks() {}

@@ -2,6 +2,7 @@ package io.byssus.simulation;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.byssus.fakes.SingleWrites;
 import io.byssus.model.Position;
 import io.byssus.proto.kv.v1.GetResponse;
 import io.byssus.proto.kv.v1.ReadContext;
@@ -61,9 +62,13 @@ final class Checks {
   private void appended(LogPartition partition) {
     long offset = partition.end() - 1;
     LogRecord record = record(partition, offset);
-    if (!record.hasWrite()) {
-      return;
+    if (record.hasBlock()) {
+      tally.count(Tally.Sight.BLOCK);
     }
+    SingleWrites.of(record).forEach(single -> appended(partition, offset, single));
+  }
+
+  private void appended(LogPartition partition, long offset, LogRecord record) {
     ClientWrite write =
         issued.get(partition.shard()).get(ReferenceShard.Stamp.of(record.getStamp()));
     Optional<ReferenceShard.Effect> effect = partition.reference().effect(record.getStamp());
@@ -115,14 +120,18 @@ final class Checks {
         who,
         shard,
         offset);
-    LogRecord record = record(partition, offset);
-    Invariant.ACKNOWLEDGED_WRITES_SURVIVE.hold(
-        record.getWrite().getPartitionKey().equals(write.getPartitionKey())
-            && record.getWrite().getOperationsList().equals(write.getOperationsList()),
-        "%s was acknowledged at %d/%d, where another record stands",
-        who,
-        shard,
-        offset);
+    LogRecord record =
+        SingleWrites.of(record(partition, offset)).stream()
+            .filter(
+                single ->
+                    single.getWrite().getPartitionKey().equals(write.getPartitionKey())
+                        && single.getWrite().getOperationsList().equals(write.getOperationsList()))
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    Invariant.ACKNOWLEDGED_WRITES_SURVIVE.broken(
+                        "%s was acknowledged at %d/%d, where another record stands",
+                        who, shard, offset));
     Optional<ReferenceShard.Effect> effect = partition.reference().effect(record.getStamp());
     Invariant.ACKNOWLEDGED_WRITES_SURVIVE.hold(
         effect.map(first -> first.offset() <= offset).orElse(false)

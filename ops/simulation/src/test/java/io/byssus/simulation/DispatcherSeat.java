@@ -16,18 +16,23 @@ import io.byssus.dispatcher.writes.FullNamespaces;
 import io.byssus.dispatcher.writes.UnaryWrite;
 import io.byssus.dispatcher.writes.WriteIntent;
 import io.byssus.dispatcher.writes.WriteParts;
+import io.byssus.dispatcher.writes.WriteStreamHost;
 import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.proto.internal.v1.Cluster;
 import io.byssus.proto.kv.v1.GetRequest;
 import io.byssus.proto.kv.v1.GetResponse;
+import io.byssus.proto.kv.v1.MultiWriteRequest;
 import io.byssus.proto.kv.v1.ResolveRequest;
 import io.byssus.proto.kv.v1.ResolveResponse;
 import io.byssus.proto.kv.v1.WriteOptions;
 import io.byssus.proto.kv.v1.WriteResponse;
+import io.byssus.proto.kv.v1.WriteStreamResponse;
 import io.byssus.proto.log.v1.Write;
 import io.byssus.runtime.quotas.QuotaGate;
 import io.byssus.wal.LogHost;
 import io.byssus.wal.Wal;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import java.time.Clock;
 import java.time.Duration;
@@ -153,6 +158,12 @@ final class DispatcherSeat {
         writes,
         new WriteIntent(namespace, write, write.getOperationsCount() > 1, options),
         CallDeadline.after(allowed, around::nanoTime));
+  }
+
+  /** Opens a {@code MultiWrite} call as the service does. */
+  StreamObserver<MultiWriteRequest> multiWrite(
+      ServerCallStreamObserver<WriteStreamResponse> caller) {
+    return new WriteStreamHost(writes).openMulti(caller);
   }
 
   /** Finds a namespace as the service does. */

@@ -2,6 +2,7 @@ package io.byssus.simulation;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.byssus.fakes.SingleWrites;
 import io.byssus.model.Position;
 import io.byssus.proto.log.v1.ConflictRule;
 import io.byssus.proto.log.v1.LogRecord;
@@ -98,10 +99,10 @@ final class ReferenceShard {
     if (record.hasNamespaceDrop()) {
       drop(record.getNamespaceId(), offset);
     }
-    if (record.hasWrite()
-        && !dropped.contains(record.getNamespaceId())
-        && isFirstInTime(record.getStamp())) {
-      apply(record, offset);
+    for (LogRecord single : SingleWrites.of(record)) {
+      if (!dropped.contains(single.getNamespaceId()) && isFirstInTime(single.getStamp())) {
+        apply(single, offset);
+      }
     }
   }
 

@@ -61,7 +61,11 @@ final class SimulatedClient {
     open++;
     int chance = random.nextInt(100);
     if (chance < 45) {
-      write(workload.order());
+      write(workload.order(), this::done);
+      for (int more = simulation.streams ? random.nextInt(3) : 0; more > 0; more--) {
+        open++;
+        write(workload.order(), () -> open--);
+      }
     } else if (chance < 52) {
       bareWrite(workload.plainOrder());
     } else {
@@ -79,15 +83,14 @@ final class SimulatedClient {
     return open;
   }
 
-  private void write(Workload.Order order) {
+  private void write(Workload.Order order, Runnable done) {
     boolean applied = order.decides() || random.nextInt(3) == 0;
     Write kept = order.write().toBuilder().setKeepOutcome(applied).build();
     long allowed =
         simulation.schedule().oneIn(2)
             ? simulation.schedule().between(150, 1_500)
             : simulation.schedule().between(1_500, 12_000);
-    new ClientWrite(simulation, this, order.namespace(), kept, applied, allowed, this::done)
-        .start();
+    new ClientWrite(simulation, this, order.namespace(), kept, applied, allowed, done).start();
   }
 
   /** What people do whose write got no answer: they write the same records anew. */

@@ -40,6 +40,9 @@ final class SimulatedDispatcher implements DispatcherSeat.Surroundings {
   private DispatcherSeat seat;
   private SimulatedWal wal;
 
+  /** The message that is being collected; null if there is none. */
+  private WriteMessage message;
+
   SimulatedDispatcher(Simulation simulation, String name) {
     this.simulation = simulation;
     this.process = simulation.process(name);
@@ -61,6 +64,7 @@ final class SimulatedDispatcher implements DispatcherSeat.Surroundings {
             simulation::calm,
             simulation.planted(PlantedBug.MACHINES_CLOCK_FOR_LOGS_CLOCK));
     heard.clear();
+    message = null;
     seat = new DispatcherSeat(this);
     watch.start();
     membership.start();
@@ -88,7 +92,23 @@ final class SimulatedDispatcher implements DispatcherSeat.Surroundings {
 
   CompletableFuture<WriteResponse> write(
       String namespace, Write write, WriteOptions options, Duration allowed) {
-    return named(() -> seat.write(namespace, write, options, allowed));
+    return simulation.streams && options.hasStamp()
+        ? named(() -> nextMessage().add(namespace, write, options, allowed))
+        : named(() -> seat.write(namespace, write, options, allowed));
+  }
+
+  private WriteMessage nextMessage() {
+    if (message == null) {
+      message = new WriteMessage();
+      process.after(
+          simulation.schedule().between(1, 40),
+          "stream message",
+          () -> {
+            message.send(seat);
+            message = null;
+          });
+    }
+    return message;
   }
 
   CompletableFuture<GetResponse> read(GetRequest request, Duration allowed) {

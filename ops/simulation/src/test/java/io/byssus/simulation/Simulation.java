@@ -44,6 +44,7 @@ final class Simulation implements AutoCloseable {
   /** How long after its end a record may be seen, with clocks that differ. */
   private static final long VISIBLE_MILLIS = 2_000 + 2 * MAX_SKEW_MILLIS;
 
+  final boolean streams;
   private final Optional<PlantedBug> bug;
   private final Trace trace = new Trace();
   private final Tally tally = new Tally();
@@ -63,6 +64,8 @@ final class Simulation implements AutoCloseable {
   private RuntimeException failure;
 
   Simulation(long seed, Optional<PlantedBug> bug) {
+    // Half of the runs write in bursts and on streams, so that the log has blocks.
+    this.streams = seed % 2 != 0;
     this.bug = bug;
     this.schedule = new Schedule(new Seed(seed).random(), trace);
     this.network = new Network(schedule);

@@ -13,6 +13,7 @@ final class Tally {
     WRITE_GIVEN_UP,
     CONDITION_FAILED,
     COPY_IGNORED,
+    BLOCK,
     READ_EVENTUAL,
     READ_BOUNDED,
     READ_SESSION,
