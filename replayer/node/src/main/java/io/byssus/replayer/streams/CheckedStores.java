@@ -1,5 +1,6 @@
 package io.byssus.replayer.streams;
 
+import io.byssus.runtime.LibraryField;
 import java.lang.reflect.Field;
 import java.util.NoSuchElementException;
 import org.apache.kafka.common.serialization.Serializer;
@@ -10,16 +11,22 @@ import org.apache.kafka.streams.state.KeyValueBytesStoreSupplier;
 import org.apache.kafka.streams.state.KeyValueIterator;
 import org.apache.kafka.streams.state.KeyValueStore;
 import org.apache.kafka.streams.state.internals.RocksDBStore;
+import org.rocksdb.Holder;
+import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
 /**
  * Supplies the RocksDB store of Kafka Streams, with scans that fail on an unreadable block. Streams
  * does not check the status of RocksDB's iterator, so its own scans end there as if they were
- * complete. Use this instead of {@code Stores.persistentKeyValueStore}.
+ * complete. Its lookups of absent keys are also cheaper. Use this instead of {@code
+ * Stores.persistentKeyValueStore}.
  */
 public record CheckedStores(String name) implements KeyValueBytesStoreSupplier {
   private static final Field ROCKS_ITERATOR = rocksIteratorField();
+
+  private static final LibraryField DATABASE =
+      new LibraryField(RocksDBStore.class, "db", "lookups of absent state entries are slower");
 
   private static Field rocksIteratorField() {
     try {
@@ -35,6 +42,20 @@ public record CheckedStores(String name) implements KeyValueBytesStoreSupplier {
   @Override
   public KeyValueStore<Bytes, byte[]> get() {
     return new RocksDBStore(name, metricsScope()) {
+      /** Asks the filters first, because RocksDB's own miss throws and catches a C++ exception. */
+      @Override
+      public synchronized byte[] get(Bytes key) {
+        var found = new Holder<byte[]>();
+        if (isOpen()
+            && DATABASE.get(this).orElse(null) instanceof RocksDB db
+            && !db.keyMayExist(key.get(), found)) {
+          return null;
+        }
+        // RocksDB also reports an empty value if it would have to read a block.
+        byte[] value = found.getValue();
+        return value == null || value.length == 0 ? super.get(key) : value;
+      }
+
       @Override
       public synchronized KeyValueIterator<Bytes, byte[]> range(Bytes from, Bytes to) {
         return new Scan(super.range(from, to));

@@ -56,6 +56,8 @@ public final class SharedRocks implements RocksDBConfigSetter {
     table.setPartitionFilters(true);
     table.setPinTopLevelIndexAndFilter(true);
     options.setTableFormatConfig(table);
+    // Most lookups are of absent keys. Kafka Streams would omit the filters of the oldest files.
+    options.setOptimizeFiltersForHits(false);
     options.setWriteBufferManager(Shared.BUFFERS);
     options.setWriteBufferSize(STORE_BUFFER_BYTES);
     options.setMaxWriteBufferNumber(2);

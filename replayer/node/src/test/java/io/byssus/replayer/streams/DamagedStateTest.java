@@ -24,6 +24,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -61,6 +62,9 @@ final class DamagedStateTest {
   private int stored;
   private long sent;
 
+  /** If positive, entries are counted by looking up this many keys, instead of by a scan. */
+  private volatile int lookups;
+
   private interface Damage {
     void apply() throws IOException;
   }
@@ -83,7 +87,10 @@ final class DamagedStateTest {
     @Override
     public void process(Record<byte[], byte[]> record) {
       KeyValueStore<byte[], byte[]> store = context().getStateStore(STORE);
-      if (record.key() == null) {
+      if (record.key() == null && lookups > 0) {
+        IntStream keys = IntStream.range(0, lookups);
+        counts.add((int) keys.filter(key -> store.get(Ints.toByteArray(key)) != null).count());
+      } else if (record.key() == null) {
         counts.add(SortedStore.unbuffered(store).page(null, null, Integer.MAX_VALUE).size());
       } else {
         store.put(record.key(), record.value());
@@ -128,6 +135,19 @@ final class DamagedStateTest {
     // Last, because this scan puts the files' blocks into the cache that all stores share.
     assertEquals(ENTRIES, countAfter(() -> {}));
     assertEquals(0, loop.restored(), "intact state must be kept");
+  }
+
+  @Test
+  void lookupsTakeNeitherEmptyNorUncachedNorDamagedEntriesForAbsent() throws Exception {
+    lookups = 3 * ENTRIES;
+    store(ENTRIES, 100);
+    store(ENTRIES, 0);
+    start();
+    assertEquals(2 * ENTRIES, count());
+    assertEquals(2 * ENTRIES, countAfter(() -> flip(largest(".sst"))));
+    assertTrue(loop.restored() >= 2 * ENTRIES);
+    assertEquals(2 * ENTRIES, countAfter(() -> {}));
+    assertEquals(0, loop.restored());
   }
 
   /** If this fails after an upgrade of Kafka, {@link CheckedStores} may be obsolete. */
