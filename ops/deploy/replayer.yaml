@@ -12,6 +12,8 @@ labels:
 
 # How long a definition has had no input before it sleeps. Default: 5m
 #sleep-after: 5m
+# How many threads all definitions together may add while they lag. Default: one less than the processors
+#extra-threads: 3
 
 # The gRPC listen address, used by other replayers. Default: 127.0.0.1:7404
 listen: 0.0.0.0:7404

@@ -26,6 +26,9 @@ public enum FaultPoint {
   /** A change source adds 1 to every SMALLINT of MariaDB or MySQL. */
   SMALLINT_ERROR,
 
+  /** A definition changes its number of threads at every Nth check, whether it lags or not. */
+  THREAD_CHURN,
+
   /** Kafka Connect is slow to accept the records that a change source has polled. */
   SLOW_CONSUMER;
 

@@ -241,7 +241,8 @@ final class DefinitionLoop implements AutoCloseable {
         parts.config().plugins(),
         parts.config().history(),
         reportChanged,
-        classes);
+        classes,
+        parts.config().extraThreads());
   }
 
   private static ReplayerContext.ConnectorStatus status(ConnectorState state) {

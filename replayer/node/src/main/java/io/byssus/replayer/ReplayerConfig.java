@@ -28,6 +28,7 @@ import java.util.Optional;
  * @param history a folder with events that topics have no more; empty: there is none
  * @param reservedFor the key of the label that a definition must select to run here
  * @param sleepAfter how long a definition must have had no input before it sleeps
+ * @param extraThreads how many threads all definitions together may add while they lag
  */
 public record ReplayerConfig(
     String nodeId,
@@ -40,10 +41,15 @@ public record ReplayerConfig(
     Optional<Path> secrets,
     Optional<Path> history,
     Optional<String> reservedFor,
-    Duration sleepAfter)
+    Duration sleepAfter,
+    int extraThreads)
     implements NodeConfig {
   private static final HostPort LISTEN = new HostPort("127.0.0.1", 7404);
   private static final HostPort METRICS = new HostPort("127.0.0.1", 9404);
+  private static final int MAX_EXTRA_THREADS = 64;
+
+  /** Each thread has its own producer and consumer, whose buffers fill under a backlog. */
+  private static final long HEAP_PER_EXTRA_THREAD = 256 << 20;
 
   public ReplayerConfig {
     labels = Map.copyOf(labels);
@@ -54,6 +60,12 @@ public record ReplayerConfig(
   Path caches() {
     return data.orElseGet(() -> Path.of(System.getProperty("java.io.tmpdir"), "byssus-" + nodeId))
         .resolve("caches");
+  }
+
+  private static int defaultExtraThreads() {
+    Runtime runtime = Runtime.getRuntime();
+    long affordable = Math.min(MAX_EXTRA_THREADS, runtime.maxMemory() / HEAP_PER_EXTRA_THREAD);
+    return (int) Math.min(runtime.availableProcessors() - 1, affordable);
   }
 
   /** Reads the settings from the root of a file. */
@@ -95,7 +107,14 @@ public record ReplayerConfig(
                 .optional(),
             r.duration("sleep-after", Duration.ofSeconds(1), Duration.ofDays(7))
                 .about("how long a definition must have had no input before it sleeps")
-                .orElse(Duration.ofMinutes(5)));
+                .orElse(Duration.ofMinutes(5)),
+            r.integer("extra-threads", 0, MAX_EXTRA_THREADS)
+                .about(
+                    "how many threads all signals, segments, sessions and aggregates together may"
+                        + " add while they lag; by default one less than the processors, and at"
+                        + " most one for each 256 MiB of heap")
+                .optional()
+                .orElseGet(ReplayerConfig::defaultExtraThreads));
     config
         .reservedFor
         .filter(key -> !config.labels.containsKey(key))

@@ -53,7 +53,8 @@ class ConnectorDefinitionTest {
               Optional.empty(),
               Optional.empty(),
               Optional.empty(),
-              Duration.ofMinutes(5));
+              Duration.ofMinutes(5),
+              0);
       ReplayerAssembly replayer = new ReplayerAssembly(config, List.of(new ConnectorFamily()));
       controlPlane.store("Connector", "count", 1, GenerationState.SERVING, yaml("old"));
       try (NodeRuntime node = new NodeRuntime().start(replayer)) {

@@ -46,7 +46,8 @@ class ReplayerNodeTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            Duration.ofMinutes(5));
+            Duration.ofMinutes(5),
+            0);
     return new NodeRuntime().start(new ReplayerAssembly(config, List.of(family)));
   }
 

@@ -7,6 +7,7 @@ import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.signals.v1.SignalServiceGrpc;
+import io.byssus.replayer.streams.ExtraThreads;
 import io.byssus.signals.forget.ForgetRequestWriter;
 import io.byssus.signals.forget.ForgottenUsers;
 import io.byssus.signals.run.SignalRun;
@@ -32,6 +33,9 @@ import java.util.Set;
 public final class SignalsFamily implements TableFamily {
   /** Shared by the generations in a replayer. */
   private final ForgottenUsers forgotten = new ForgottenUsers();
+
+  /** Also shared; null until the first generation starts. */
+  private ExtraThreads threads;
 
   @Override
   public List<DefinitionKind<?>> kinds() {
@@ -70,7 +74,12 @@ public final class SignalsFamily implements TableFamily {
 
   @Override
   public GenerationRun start(RunnableGeneration generation, ReplayerContext context) {
-    return SignalRun.start(generation, context, forgotten);
+    return SignalRun.start(generation, context, forgotten, threads(context));
+  }
+
+  private synchronized ExtraThreads threads(ReplayerContext context) {
+    threads = threads == null ? new ExtraThreads(context.extraThreads()) : threads;
+    return threads;
   }
 
   /** History files need to be on only one replayer. */

@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.byssus.cluster.NodeRole;
 import io.byssus.cluster.ProcessesConfig;
 import io.byssus.systemtests.FaultSuite;
+import io.byssus.systemtests.RandomThreads;
 import io.byssus.systemtests.TestCluster;
 import io.byssus.systemtests.faults.Victim;
 import io.byssus.systemtests.graph.GraphRun.Phase;
@@ -96,8 +97,7 @@ final class GraphSurvivesTest {
         "graph",
         4,
         config ->
-            shape
-                .apply(config.withReplayers(2))
+            RandomThreads.draw(shape.apply(config.withReplayers(2)), seed)
                 .withSetting(NodeRole.REPLAYER, "sleep-after", "1s"),
         cluster -> {
           System.out.println("graph, seed " + seed.value());

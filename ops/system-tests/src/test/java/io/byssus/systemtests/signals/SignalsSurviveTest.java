@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.byssus.cluster.NodeRole;
 import io.byssus.cluster.ProcessesConfig;
 import io.byssus.systemtests.FaultSuite;
+import io.byssus.systemtests.RandomThreads;
 import io.byssus.systemtests.TestCluster;
 import io.byssus.systemtests.faults.Victim;
 import io.byssus.testkit.RandomRuns;
@@ -100,7 +101,9 @@ final class SignalsSurviveTest {
     TestCluster.with(
         "signals",
         8,
-        config -> shape.apply(config).withSetting(NodeRole.REPLAYER, "sleep-after", "1s"),
+        config ->
+            RandomThreads.draw(shape.apply(config), seed)
+                .withSetting(NodeRole.REPLAYER, "sleep-after", "1s"),
         cluster -> {
           int results = new SignalsRun(cluster, events, perSecond, kills, seed, LIMIT).run();
           System.out.printf(

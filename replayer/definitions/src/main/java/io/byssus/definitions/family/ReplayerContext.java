@@ -29,6 +29,7 @@ import java.util.function.UnaryOperator;
  * @param reportChanged sends {@link GenerationRun#report} to the control plane before the next
  *     periodic heartbeat; does not block
  * @param classes creates instances of the classes in {@code plugins}
+ * @param extraThreads how many threads all definitions together may add while they lag
  */
 public record ReplayerContext(
     String clusterName,
@@ -43,8 +44,9 @@ public record ReplayerContext(
     Optional<Path> plugins,
     Optional<Path> history,
     Runnable reportChanged,
-    Plugins classes) {
-  /** A context without users' classes, in a cluster of the highest format. */
+    Plugins classes,
+    int extraThreads) {
+  /** A context without users' classes and extra threads, in a cluster of the highest format. */
   public ReplayerContext(
       String clusterName,
       Supplier<Ownership> ownership,
@@ -75,7 +77,8 @@ public record ReplayerContext(
           public <T> T create(Class<T> type, String name) {
             throw new IllegalArgumentException("class " + name + " cannot be loaded here");
           }
-        });
+        },
+        0);
   }
 
   /**

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
@@ -101,6 +102,8 @@ public final class BackupClients implements KafkaClientSupplier {
     var timeout = new PollTimeout();
     var commits = new CommitInterval(gate.batched());
     var gated = new GatedConsumer(consumer, gate);
+    Optional<StreamThreads> threads =
+        Optional.ofNullable((StreamThreads) config.get(StreamThreads.SETTING));
     return proxy(
         Consumer.class,
         (proxy, method, args) -> {
@@ -110,7 +113,8 @@ public final class BackupClients implements KafkaClientSupplier {
             if (!records.isEmpty()) {
               timeout.received(System.nanoTime());
             }
-            commits.adjust(consumer, records);
+            int backlogs = commits.adjust(consumer, records);
+            threads.ifPresent(all -> all.report(consumer, backlogs));
             polled.run();
             return records;
           }
@@ -120,6 +124,9 @@ public final class BackupClients implements KafkaClientSupplier {
           }
           if (method.getName().startsWith("seek") || method.getName().equals("unsubscribe")) {
             gated.rewind();
+          }
+          if (method.getName().equals("close")) {
+            threads.ifPresent(all -> all.report(consumer, 0));
           }
           if (method.getName().equals("subscribe")) {
             args[1] = restoringFirst(consumer, gated, (ConsumerRebalanceListener) args[1]);

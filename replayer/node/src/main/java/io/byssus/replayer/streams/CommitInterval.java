@@ -38,21 +38,32 @@ final class CommitInterval {
     this.batched = batched;
   }
 
-  /** Sets the interval with which the calling thread processes the records of a poll. */
-  void adjust(Consumer<?, ?> consumer, ConsumerRecords<?, ?> polled) {
+  /**
+   * Sets the interval with which the calling thread processes the records of a poll.
+   *
+   * @return the number of the consumer's partitions with a backlog; 0 if the poll was empty
+   */
+  int adjust(Consumer<?, ?> consumer, ConsumerRecords<?, ?> polled) {
     if (!(Thread.currentThread() instanceof StreamThread thread)) {
-      return;
+      return 0;
+    }
+    if (!behindSince.isEmpty()) {
+      behindSince.keySet().retainAll(consumer.assignment());
+      behindSince.keySet().removeIf(partition -> !isBehind(consumer, partition));
     }
     long now = System.nanoTime();
     boolean backlog = false;
     for (TopicPartition partition : polled.partitions()) {
-      if (consumer.currentLag(partition).orElse(0) < BACKLOG_RECORDS) {
-        behindSince.remove(partition);
-      } else {
+      if (isBehind(consumer, partition)) {
         backlog |= now - behindSince.computeIfAbsent(partition, first -> now) >= MIN_BACKLOG_NANOS;
       }
     }
     Duration interval = backlog ? WITH_BACKLOG : StreamsSettings.COMMIT_INTERVAL;
     MILLIS.set(thread, batched && polled.isEmpty() ? 0 : interval.toMillis());
+    return polled.isEmpty() ? 0 : behindSince.size();
+  }
+
+  private static boolean isBehind(Consumer<?, ?> consumer, TopicPartition partition) {
+    return consumer.currentLag(partition).orElse(0) >= BACKLOG_RECORDS;
   }
 }

@@ -55,7 +55,7 @@ public final class StreamsLoop implements AutoCloseable {
   private volatile long failedUntil = System.nanoTime();
   private volatile Optional<Running> current = Optional.empty();
 
-  private record Running(KafkaStreams streams, WorkSchedules work) {}
+  private record Running(KafkaStreams streams, WorkSchedules work, StreamThreads threads) {}
 
   /** A family's application. Only the loop's thread calls it. */
   public interface Application {
@@ -83,6 +83,14 @@ public final class StreamsLoop implements AutoCloseable {
     /** The offsets from which a {@link RecordGate} holds the records of some partitions. */
     default Map<TopicPartition, Long> limits() {
       return Map.of();
+    }
+
+    /**
+     * The threads that it may add while it lags. Its tasks must then share only thread-safe
+     * objects.
+     */
+    default ExtraThreads extraThreads() {
+      return new ExtraThreads(0);
     }
   }
 
@@ -138,9 +146,18 @@ public final class StreamsLoop implements AutoCloseable {
     return restored.sum();
   }
 
-  /** When the next {@link WorkSchedule} of the application is due. Blocks on Kafka. */
+  /** The number of the application's threads; 0 if it is not started. */
+  public int threads() {
+    return current.map(now -> now.threads.count()).orElse(0);
+  }
+
+  /**
+   * When the next {@link WorkSchedule} of an idle application is due. Blocks on Kafka. The
+   * application first returns its extra threads.
+   */
   public NextWork nextWork(Topics topics) {
     Optional<Running> running = current;
+    running.ifPresent(now -> now.threads.release());
     TaskOwnership tasks =
         running
             .map(now -> TaskOwnership.of(name, now.streams, topics))
@@ -162,13 +179,15 @@ public final class StreamsLoop implements AutoCloseable {
 
   private void run() throws ExecutionException, InterruptedException {
     state.requireDisk();
-    try (Topics topics = context.kafka().topics(context.clusterName())) {
+    try (Topics topics = context.kafka().topics(context.clusterName());
+        var threads = new StreamThreads(name, application.extraThreads())) {
       Properties settings = StreamsSettings.of(context, name, topics.replication());
       var work = new WorkSchedules();
       settings.put(WorkSchedules.SETTING, work);
+      settings.put(StreamThreads.SETTING, threads);
       KafkaStreams streams = application.prepare(topics, settings);
-      current = Optional.of(new Running(streams, work));
-      run(streams, new StallDetector(name, topics, context.kafka(), stallTimeout));
+      current = Optional.of(new Running(streams, work, threads));
+      run(streams, threads, new StallDetector(name, topics, context.kafka(), stallTimeout));
     } catch (StreamsException e) {
       throw state
           .failed(e)
@@ -182,7 +201,7 @@ public final class StreamsLoop implements AutoCloseable {
     }
   }
 
-  private void run(KafkaStreams streams, StallDetector stalls)
+  private void run(KafkaStreams streams, StreamThreads threads, StallDetector stalls)
       throws ExecutionException, InterruptedException {
     try {
       streams.setUncaughtExceptionHandler(this::failed);
@@ -204,6 +223,7 @@ public final class StreamsLoop implements AutoCloseable {
             context.reportChanged().run();
           }
           loop.succeeded();
+          threads.adjust(streams);
         }
         application.look(streams);
         Optional<String> stall =

@@ -13,7 +13,7 @@ import org.apache.kafka.streams.ThreadMetadata;
 
 /** Which tasks of an application run in this process, according to the group's coordinator. */
 enum TaskOwnership {
-  /** The group is rebalancing, or this process no longer belongs to it. */
+  /** The group is rebalancing, or this process has several threads or no longer belongs to it. */
   UNKNOWN,
   /** Other processes may have some of them. */
   SOME,
@@ -42,7 +42,9 @@ enum TaskOwnership {
             .flatMap(thread -> thread.activeTasks().stream())
             .flatMap(task -> task.topicPartitions().stream())
             .collect(Collectors.toSet());
+    // A task that moves between two threads is briefly in neither, although the group is stable.
     if (own.isEmpty()
+        || threads.size() > 1
         || !own.stream().allMatch(one -> running.containsAll(one.assignment().topicPartitions()))) {
       return UNKNOWN;
     }

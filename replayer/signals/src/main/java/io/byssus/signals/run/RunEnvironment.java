@@ -33,7 +33,7 @@ final class RunEnvironment implements Environment {
   private volatile boolean closed;
   private volatile boolean keepsRows = true;
   private volatile boolean hasDeadLetterTopic;
-  private volatile long polledNanos = System.nanoTime();
+  private final ThreadLocal<Long> polledNanos = ThreadLocal.withInitial(System::nanoTime);
   private long nextFormatCheck = System.nanoTime();
 
   RunEnvironment(
@@ -100,16 +100,16 @@ final class RunEnvironment implements Environment {
     }
   }
 
-  /** Records that the application has fetched events. */
+  /** Records that the calling thread has fetched events. */
   void polled() {
-    polledNanos = System.nanoTime();
+    polledNanos.set(System.nanoTime());
   }
 
   /** Reads at most once for each poll. Otherwise a slow Kafka would cost a read for each event. */
   @Override
   public void refreshForgotten() {
     forgotten.refresh(
-        ForgottenUsers.MAX_AGE, polledNanos, context.kafka(), topics, context.clusterName());
+        ForgottenUsers.MAX_AGE, polledNanos.get(), context.kafka(), topics, context.clusterName());
   }
 
   @Override

@@ -56,6 +56,10 @@ final class SignalMeters implements AutoCloseable {
                 + " offsets",
             copies::lag)
         .gauge(
+            "byssus.signals.threads",
+            "Threads that process the definition's events on this replayer",
+            loop::threads)
+        .gauge(
             "byssus.signals.running",
             "1 if the definition runs on this replayer",
             () -> running.getAsBoolean() ? 1 : 0)

@@ -13,6 +13,7 @@ import io.byssus.proto.definitions.v1.PartStatus.Role;
 import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.replayer.OffsetBackup;
 import io.byssus.replayer.streams.BackupClients;
+import io.byssus.replayer.streams.ExtraThreads;
 import io.byssus.replayer.streams.RecordGate;
 import io.byssus.replayer.streams.StreamsLoop;
 import io.byssus.replayer.streams.StreamsRemoval;
@@ -63,6 +64,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
   private final StateCopies copies = new StateCopies();
   private final OffsetBackup backup;
   private final ForgottenUsers forgotten;
+  private final ExtraThreads threads;
   private final RunEnvironment environment;
   private final ResultEraser eraser;
   private final SchemaPrefetch schemas;
@@ -99,10 +101,14 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
   private long recheckAt = System.nanoTime();
 
   private SignalRun(
-      RunnableGeneration generation, ReplayerContext context, ForgottenUsers forgotten) {
+      RunnableGeneration generation,
+      ReplayerContext context,
+      ForgottenUsers forgotten,
+      ExtraThreads threads) {
     EventSpec spec = (EventSpec) generation.spec();
     this.context = context;
     this.forgotten = forgotten;
+    this.threads = threads;
     this.inputs = generation.inputs();
     this.names = names(generation, context);
     this.plan =
@@ -132,8 +138,11 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
 
   /** Starts the generation and returns at once. */
   public static SignalRun start(
-      RunnableGeneration generation, ReplayerContext context, ForgottenUsers forgotten) {
-    SignalRun run = new SignalRun(generation, context, forgotten);
+      RunnableGeneration generation,
+      ReplayerContext context,
+      ForgottenUsers forgotten,
+      ExtraThreads threads) {
+    SignalRun run = new SignalRun(generation, context, forgotten, threads);
     run.meters.register(
         run.counts, run.loop, run.copies, run.backup, run.sink, () -> run.problem().isEmpty());
     run.loop.start();
@@ -258,6 +267,11 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
   @Override
   public Map<TopicPartition, Long> limits() {
     return epochs.loop().map(OwnerLoop::limits).orElse(Map.of());
+  }
+
+  @Override
+  public ExtraThreads extraThreads() {
+    return threads;
   }
 
   /** Returns whether all events that existed at the start are processed. */
