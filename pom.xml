@@ -44,6 +44,7 @@
     <module>replayer/definitions</module>
     <module>replayer/tables</module>
     <module>replayer/parquet</module>
+    <module>replayer/files</module>
     <module>replayer/connect-sink</module>
     <module>replayer/node</module>
     <module>replayer/sinks</module>
@@ -256,6 +257,11 @@
       <dependency>
         <groupId>io.byssus</groupId>
         <artifactId>byssus-definitions</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.byssus</groupId>
+        <artifactId>byssus-files</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -77,6 +77,10 @@
       <artifactId>byssus-parquet</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.byssus</groupId>
+      <artifactId>byssus-files</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
     </dependency>

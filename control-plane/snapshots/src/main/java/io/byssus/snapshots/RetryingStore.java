@@ -43,7 +43,7 @@ public final class RetryingStore implements ObjectStore {
     void retrying(IOException cause, int attempts) throws IOException;
   }
 
-  private interface Call<T> {
+  interface Call<T> {
     T run() throws IOException;
   }
 
@@ -63,7 +63,23 @@ public final class RetryingStore implements ObjectStore {
    * same effect, so use this only for a store that has responded before. A full disk ends the call.
    */
   public static ObjectStore whileUnavailable(ObjectStore store, Listener listener) {
-    return new RetryingStore(store, e -> isThrottled(e) || !isRejected(e), listener);
+    return new RetryingStore(store, RetryingStore::isTransient, listener);
+  }
+
+  /** As {@link #whileUnavailable}, with a limit on the attempts of each call. */
+  static RetryingStore limited(ObjectStore store, int maxAttempts) {
+    return new RetryingStore(
+        store,
+        RetryingStore::isTransient,
+        (cause, attempts) -> {
+          if (attempts == maxAttempts) {
+            throw cause;
+          }
+        });
+  }
+
+  private static boolean isTransient(IOException failure) {
+    return isThrottled(failure) || !isRejected(failure);
   }
 
   private static boolean isThrottled(IOException failure) {
@@ -135,7 +151,7 @@ public final class RetryingStore implements ObjectStore {
   @Override
   public void close() {}
 
-  private <T> T retry(Call<T> call) throws IOException {
+  <T> T retry(Call<T> call) throws IOException {
     Backoff backoff = new Backoff(FIRST_DELAY, MAX_DELAY);
     for (int attempts = 1; ; attempts++) {
       try {

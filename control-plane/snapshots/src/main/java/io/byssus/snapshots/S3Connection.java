@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
@@ -25,14 +26,31 @@ final class S3Connection implements AutoCloseable {
   private static final int MAX_CONCURRENT_CALLS = 256;
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
-  private final StoreConfig config;
+  private final Optional<URI> endpoint;
+  private final Optional<String> region;
+  private final Optional<AwsCredentialsProvider> credentials;
   private final Duration idleTimeout;
   private final ExecutorService threads = Threads.pool("s3-call", MAX_CONCURRENT_CALLS, 0);
   private final AtomicReference<S3Client> client = new AtomicReference<>();
   private final AtomicReference<S3Client> uploadClient = new AtomicReference<>();
 
   S3Connection(StoreConfig config, Duration idleTimeout) {
-    this.config = config;
+    this(
+        config.endpoint(),
+        config.region(),
+        config.credentialsFile().map(CredentialsFile::new),
+        idleTimeout);
+  }
+
+  /** Without {@code credentials}, it uses the {@link AwsIdentity} of the process. */
+  S3Connection(
+      Optional<String> endpoint,
+      Optional<String> region,
+      Optional<AwsCredentialsProvider> credentials,
+      Duration idleTimeout) {
+    this.endpoint = endpoint.map(URI::create);
+    this.region = region;
+    this.credentials = credentials;
     this.idleTimeout = idleTimeout;
   }
 
@@ -76,7 +94,6 @@ final class S3Connection implements AutoCloseable {
   }
 
   private S3Client build(boolean crossRegion) {
-    Optional<URI> endpoint = config.endpoint().map(URI::create);
     // Many S3-compatible servers reject the SDK's default checksums and chunked encoding.
     S3ClientBuilder builder =
         S3Client.builder()
@@ -89,11 +106,11 @@ final class S3Connection implements AutoCloseable {
     if (endpoint.isPresent()) {
       builder.endpointOverride(endpoint.get()).forcePathStyle(true).region(Region.US_EAST_1);
     }
-    config.region().map(Region::of).ifPresent(builder::region);
-    if (config.credentialsFile().isPresent()) {
+    region.map(Region::of).ifPresent(builder::region);
+    if (credentials.isPresent()) {
       // The files in ~/.aws must not affect a store that has its own credentials.
       builder
-          .credentialsProvider(new CredentialsFile(config.credentialsFile().get()))
+          .credentialsProvider(credentials.get())
           .overrideConfiguration(c -> c.defaultProfileFile(ProfileFile.aggregator().build()));
     } else {
       builder.credentialsProvider(new AwsIdentity());

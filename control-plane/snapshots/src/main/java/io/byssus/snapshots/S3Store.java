@@ -47,10 +47,19 @@ final class S3Store implements ObjectStore {
 
   private final StoreUrl.Bucket bucket;
   private final S3Connection connection;
+  private final S3Reader.SettingNames settings;
 
   S3Store(StoreUrl.Bucket bucket, StoreConfig config, Duration idleTimeout) {
+    this(
+        bucket,
+        new S3Connection(config, idleTimeout),
+        new S3Reader.SettingNames("store.url", "store.endpoint", "store.region"));
+  }
+
+  S3Store(StoreUrl.Bucket bucket, S3Connection connection, S3Reader.SettingNames settings) {
     this.bucket = bucket;
-    this.connection = new S3Connection(config, idleTimeout);
+    this.connection = connection;
+    this.settings = settings;
   }
 
   @Override
@@ -194,7 +203,7 @@ final class S3Store implements ObjectStore {
   }
 
   /** A partial listing must not pass for a complete one, because objects would seem missing. */
-  private ListObjectsV2Response page(ListObjectsV2Request request) throws IOException {
+  ListObjectsV2Response page(ListObjectsV2Request request) throws IOException {
     ListObjectsV2Response page = connection.client().listObjectsV2(request);
     if (page.contents().stream().anyMatch(S3Store::isArchived)) {
       // Requested only now, because a server without archives may reject the header.
@@ -208,19 +217,19 @@ final class S3Store implements ObjectStore {
     }
     if (page.isTruncated() == null
         || (page.isTruncated() && page.nextContinuationToken() == null)) {
-      throw new IOException("the response is not a valid S3 listing; check store.endpoint");
+      throw new IOException("the response is not a valid S3 listing; check " + settings.endpoint());
     }
     return page;
   }
 
   /** A restored object keeps its storage class, and is readable until its copy expires. */
-  private static boolean isArchived(S3Object object) {
+  static boolean isArchived(S3Object object) {
     return (object.storageClass() == ObjectStorageClass.GLACIER
             || object.storageClass() == ObjectStorageClass.DEEP_ARCHIVE)
         && (object.restoreStatus() == null || object.restoreStatus().restoreExpiryDate() == null);
   }
 
-  private S3Call newCall(String action) {
+  S3Call newCall(String action) {
     return connection.newCall(cause -> StoreFailure.of(url(), action, reason(cause), cause));
   }
 
@@ -237,12 +246,13 @@ final class S3Store implements ObjectStore {
     }
     return switch (response.statusCode()) {
       case 404 ->
-          "bucket %s does not exist (%s); create it, or check store.url and store.endpoint"
-              .formatted(bucket.name(), status);
+          "bucket %s does not exist (%s); create it, or check %s and %s"
+              .formatted(bucket.name(), status, settings.url(), settings.endpoint());
       case 401, 403 ->
           "access is denied (%s); check the credentials, their permissions and this host's clock"
               .formatted(status);
-      case 301, 307 -> "the bucket is elsewhere (%s); check store.region".formatted(status);
+      case 301, 307 ->
+          "the bucket is elsewhere (%s); check %s".formatted(status, settings.region());
       default -> {
         String message = response.awsErrorDetails().errorMessage();
         yield message == null ? status : message + " (" + status + ")";

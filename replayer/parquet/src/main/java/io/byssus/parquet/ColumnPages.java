@@ -5,7 +5,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
+import java.nio.channels.SeekableByteChannel;
 import java.util.zip.CRC32;
 import org.apache.parquet.bytes.BytesInput;
 import org.apache.parquet.column.Encoding;
@@ -30,7 +30,7 @@ final class ColumnPages implements PageReader {
   /** Limits the size of one read, for which the JDK allocates a direct buffer. */
   private static final int MAX_READ_BYTES = 1 << 20;
 
-  private final FileChannel file;
+  private final SeekableByteChannel file;
   private final ColumnMetaData chunk;
   private final PageBuffers buffers;
   private final int column;
@@ -38,7 +38,7 @@ final class ColumnPages implements PageReader {
   private long position;
   private long values;
 
-  ColumnPages(FileChannel file, ColumnMetaData chunk, PageBuffers buffers, int column) {
+  ColumnPages(SeekableByteChannel file, ColumnMetaData chunk, PageBuffers buffers, int column) {
     this.file = file;
     this.chunk = chunk;
     this.buffers = buffers;
@@ -161,7 +161,7 @@ final class ColumnPages implements PageReader {
     ByteBuffer body = buffers.compressed(size);
     while (body.position() < size) {
       body.limit(body.position() + Math.min(size - body.position(), MAX_READ_BYTES));
-      if (file.read(body, position + body.position()) < 0) {
+      if (file.position(position + body.position()).read(body) < 0) {
         throw new EOFException("the file was truncated while it was read");
       }
     }
@@ -179,7 +179,7 @@ final class ColumnPages implements PageReader {
 
   /** A header's length is known only after it is parsed, so this stream reports its read-ahead. */
   private static final class HeaderStream extends BufferedInputStream {
-    HeaderStream(FileChannel file) {
+    HeaderStream(SeekableByteChannel file) {
       super(Channels.newInputStream(file), HEADER_BUFFER_BYTES);
     }
 

@@ -6,7 +6,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
+import java.nio.channels.SeekableByteChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
@@ -35,7 +35,7 @@ record Footer(MessageType schema, List<RowGroup> groups, String createdBy) {
   /** The footer's length and the magic number. */
   private static final int TAIL_BYTES = 8;
 
-  static Footer read(FileChannel file) throws IOException {
+  static Footer read(SeekableByteChannel file) throws IOException {
     InputStream in = new BufferedInputStream(Channels.newInputStream(file.position(start(file))));
     try {
       FileMetaData metadata = Util.readFileMetaData(in);
@@ -75,7 +75,7 @@ record Footer(MessageType schema, List<RowGroup> groups, String createdBy) {
     return magic(start, 0).matches("(?s)PAR[1E].{0,3}[\\x00-\\x08\\x0E-\\x1F].*");
   }
 
-  private static long start(FileChannel file) throws IOException {
+  private static long start(SeekableByteChannel file) throws IOException {
     long size = file.size();
     if (size == 0) {
       throw new UnreadableParquetException("is empty (0 bytes), so it is not a Parquet file");
@@ -99,7 +99,8 @@ record Footer(MessageType schema, List<RowGroup> groups, String createdBy) {
         "has no Parquet footer, so it is truncated or still being written. Copy or write it again");
   }
 
-  private static byte[] read(FileChannel file, long position, int length) throws IOException {
+  private static byte[] read(SeekableByteChannel file, long position, int length)
+      throws IOException {
     return Channels.newInputStream(file.position(position)).readNBytes(length);
   }
 

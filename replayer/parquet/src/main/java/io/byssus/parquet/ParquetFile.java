@@ -4,6 +4,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
+import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -31,7 +32,7 @@ public final class ParquetFile implements Closeable {
   /** The number of bytes that {@link #isParquet} needs. */
   public static final int SIGNATURE_BYTES = Footer.SIGNATURE_BYTES;
 
-  private final FileChannel file;
+  private final SeekableByteChannel file;
   private final Footer footer;
   private final List<ColumnDescriptor> columns;
   private final PageBuffers buffers;
@@ -41,7 +42,7 @@ public final class ParquetFile implements Closeable {
   private long remaining;
   private long row;
 
-  private ParquetFile(FileChannel file) throws IOException {
+  private ParquetFile(SeekableByteChannel file) throws IOException {
     this.file = file;
     this.footer = Footer.read(file);
     this.columns = footer.schema().getColumns();
@@ -55,9 +56,19 @@ public final class ParquetFile implements Closeable {
    *     unsupported codec
    */
   public static ParquetFile open(Path path) throws IOException {
-    FileChannel file = FileChannel.open(path);
+    return open(FileChannel.open(path));
+  }
+
+  /**
+   * Like {@link #open(Path)}, and takes ownership of the channel. A channel throws {@link
+   * UncheckedIOException} for a failure that must not be reported as damage.
+   */
+  public static ParquetFile open(SeekableByteChannel file) throws IOException {
     try {
       return new ParquetFile(file);
+    } catch (UncheckedIOException e) {
+      file.close();
+      throw e.getCause();
     } catch (IOException | RuntimeException e) {
       file.close();
       throw e;
@@ -105,8 +116,6 @@ public final class ParquetFile implements Closeable {
         throw new ParquetDecodingException("a column has more values than its row group has rows");
       }
       return Optional.of(next);
-    } catch (UncheckedIOException e) {
-      throw e.getCause();
     } catch (RuntimeException e) {
       throw UnreadableParquetException.damaged("the data at row " + row, e);
     }

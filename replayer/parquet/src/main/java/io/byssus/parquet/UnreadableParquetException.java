@@ -1,6 +1,7 @@
 package io.byssus.parquet;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 
 /**
  * A file is not Parquet, is damaged, or uses an unsupported feature. The message is a predicate,
@@ -13,10 +14,16 @@ public final class UnreadableParquetException extends IOException {
     super(problem);
   }
 
-  /** Apache Parquet reports invalid data with many exception types, and wraps them. */
-  static UnreadableParquetException damaged(String part, Exception cause) {
+  /**
+   * Apache Parquet reports invalid data with many exception types, and wraps them. An {@link
+   * UncheckedIOException} among them is no fault of the file, so its cause is returned.
+   */
+  static IOException damaged(String part, Exception cause) {
     Throwable root = cause;
     while (root.getCause() != null) {
+      if (root instanceof UncheckedIOException failure) {
+        return failure.getCause();
+      }
       root = root.getCause();
     }
     // The library's messages can contain a whole schema or page header.

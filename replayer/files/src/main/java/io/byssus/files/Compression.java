@@ -1,0 +1,88 @@
+package io.byssus.files;
+
+import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
+import io.airlift.compress.bzip2.BZip2HadoopStreams;
+import io.airlift.compress.lz4.Lz4HadoopStreams;
+import io.airlift.compress.snappy.SnappyHadoopStreams;
+import java.io.BufferedInputStream;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.HexFormat;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.InflaterInputStream;
+
+/** Decompresses text files. */
+public final class Compression {
+  private static final int BUFFER_BYTES = 1 << 16;
+  private static final int SIGNATURE_BYTES = 10;
+
+  private Compression() {}
+
+  /**
+   * Returns the content of a stream, with support for {@link InputStream#mark}. It detects gzip,
+   * zstd and bzip2 from the first bytes. Hadoop's other codecs have no signature, so they are
+   * detected from the end of the name: .deflate, .snappy and .lz4.
+   */
+  public static InputStream open(InputStream raw, String name) throws IOException {
+    InputStream in = new BufferedInputStream(raw, BUFFER_BYTES);
+    in.mark(SIGNATURE_BYTES);
+    String start = HexFormat.of().formatHex(in.readNBytes(SIGNATURE_BYTES));
+    in.reset();
+    InputStream content;
+    if (start.startsWith("1f8b")) {
+      content = new GZIPInputStream(new Members(in), BUFFER_BYTES);
+    } else if (start.startsWith("28b52ffd")) {
+      content = new ZstdInputStreamNoFinalizer(in);
+    } else if (start.matches("425a683.(314159265359|177245385090)")) {
+      content = new Checked(new BZip2HadoopStreams().createInputStream(in));
+    } else if (start.isEmpty()) {
+      return in;
+    } else if (name.endsWith(".deflate")) {
+      content = new InflaterInputStream(in);
+    } else if (name.endsWith(".snappy") && start.startsWith("00")) {
+      content = new Checked(new SnappyHadoopStreams().createInputStream(in));
+    } else if (name.endsWith(".lz4") && start.startsWith("00")) {
+      content = new Checked(new Lz4HadoopStreams().createInputStream(in));
+    } else if (name.endsWith(".snappy") || name.endsWith(".lz4")) {
+      throw new IOException("it does not have Hadoop's framing; compress it with gzip or zstd");
+    } else {
+      return in;
+    }
+    return new BufferedInputStream(content, BUFFER_BYTES);
+  }
+
+  /**
+   * A gzip file may have several members, and its reader looks for the next only if bytes are
+   * available: a pipe that is empty for a moment would end the input.
+   */
+  private static final class Members extends FilterInputStream {
+    Members(InputStream in) {
+      super(in);
+    }
+
+    @Override
+    public int available() throws IOException {
+      in.mark(1);
+      boolean more = in.read() >= 0;
+      in.reset();
+      return more ? 1 : 0;
+    }
+  }
+
+  /** Aircompressor reports invalid data with unchecked exceptions. */
+  private static final class Checked extends FilterInputStream {
+    Checked(InputStream in) {
+      super(in);
+    }
+
+    @Override
+    public int read(byte[] bytes, int offset, int length) throws IOException {
+      try {
+        return in.read(bytes, offset, length);
+      } catch (RuntimeException e) {
+        throw new IOException("the compressed data is damaged: " + e.getMessage(), e);
+      }
+    }
+  }
+}
