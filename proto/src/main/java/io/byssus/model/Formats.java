@@ -68,6 +68,9 @@ public final class Formats {
    */
   public static final int LOGGED_ROWS = 5;
 
+  /** The first format whose replayers read history from S3. */
+  public static final int S3_HISTORY = 5;
+
   /** The first format in which aggregates and segments can show only whole commits. */
   public static final int GATES = 5;
 

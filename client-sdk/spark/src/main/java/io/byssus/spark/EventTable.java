@@ -52,9 +52,9 @@ final class EventTable {
   /** Property of an hourly snapshot: the hours that had events by then and were not over. */
   private static final String OPEN_HOURS = "byssus.open-hours";
 
-  private static final String RAW_SUFFIX = "_raw";
-  private static final String IDS_SUFFIX = "_published_ids";
-  private static final String UNREADABLE_SUFFIX = "_unreadable";
+  static final String RAW_SUFFIX = "_raw";
+  static final String IDS_SUFFIX = "_published_ids";
+  static final String UNREADABLE_SUFFIX = "_unreadable";
 
   private static final String HOURS = "hours(event_time)";
 
@@ -340,7 +340,7 @@ final class EventTable {
   }
 
   /** Of the rows with one id in one hour, keeps the one in the table, or else the first written. */
-  private static Dataset<Row> once(Dataset<Row> rows) {
+  static Dataset<Row> once(Dataset<Row> rows) {
     Column order =
         struct("fresh", "written_at", "topic", "partition", "offset", "event_time", "value", "key");
     return rows.groupBy(col("event_id"), Hours.start().as("hour"))

@@ -36,6 +36,8 @@ final class DefinitionNeedsTest {
           Verification | sink: s | manage Sink/s
           View | from: s, table: a.b, class: a.B | manage namespace/x, read plugin/a.B
           Signal | topic: t, history: [old/*.json], class: a.B, protobuf: {file: a.desc, message: M} | manage namespace/x, read topic/t, read history/old/*.json, read plugin/a.B, read plugin/a.desc
+          Signal | topic: t, id: event.id, history: ['s3://lake/a*'], s3: {region: eu-west-1, defaultCredentials: true} | manage namespace/x, read topic/t, read history/s3://lake/a*, read secret/(aws-default)@s3.eu-west-1.amazonaws.com:443
+          Signal | topic: t, id: event.id, history: ['s3://lake/a'], s3: {region: eu-west-1, endpoint: 'http://M:9', accessKeyIdFile: i, secretAccessKeyFile: k} | manage namespace/x, read topic/t, read history/s3://lake/a, read secret/k@m:9, read secret/i@m:9
           Signal | signal: s, join: {topic: t, latest: true, schemaRegistry: {url: 'http://r:81/api'}} | manage namespace/x, read namespace/s, read topic/t, write address/r:81
           Segment | topic: t, enter: 'true', lasts: 1d | manage namespace/x, read topic/t, manage namespace/x-members
           Session | gap: 1m, sources: [{topic: t}, {topic: u}], schemaRegistry: {url: 'https://r', user: u, passwordFile: pw} | manage namespace/x, read topic/t, read secret/pw@r:443, read topic/u

@@ -1,7 +1,6 @@
 package io.byssus.files;
 
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
-import io.airlift.compress.bzip2.BZip2HadoopStreams;
 import io.airlift.compress.lz4.Lz4HadoopStreams;
 import io.airlift.compress.snappy.SnappyHadoopStreams;
 import java.io.BufferedInputStream;
@@ -15,14 +14,14 @@ import java.util.zip.InflaterInputStream;
 /** Decompresses text files. */
 public final class Compression {
   private static final int BUFFER_BYTES = 1 << 16;
-  private static final int SIGNATURE_BYTES = 10;
+  private static final int SIGNATURE_BYTES = 4;
 
   private Compression() {}
 
   /**
-   * Returns the content of a stream, with support for {@link InputStream#mark}. It detects gzip,
-   * zstd and bzip2 from the first bytes. Hadoop's other codecs have no signature, so they are
-   * detected from the end of the name: .deflate, .snappy and .lz4.
+   * Returns the content of a stream, with support for {@link InputStream#mark}. It detects gzip and
+   * zstd from the first bytes. Hadoop's other codecs have no signature, so they are detected from
+   * the end of the name: .deflate, .snappy and .lz4.
    */
   public static InputStream open(InputStream raw, String name) throws IOException {
     InputStream in = new BufferedInputStream(raw, BUFFER_BYTES);
@@ -34,8 +33,6 @@ public final class Compression {
       content = new GZIPInputStream(new Members(in), BUFFER_BYTES);
     } else if (start.startsWith("28b52ffd")) {
       content = new ZstdInputStreamNoFinalizer(in);
-    } else if (start.matches("425a683.(314159265359|177245385090)")) {
-      content = new Checked(new BZip2HadoopStreams().createInputStream(in));
     } else if (start.isEmpty()) {
       return in;
     } else if (name.endsWith(".deflate")) {

@@ -82,7 +82,7 @@ public final class SignalsFamily implements TableFamily {
     return threads;
   }
 
-  /** History files need to be on only one replayer. */
+  /** Local history files need to be on only one replayer, and all share a copy from S3. */
   @Override
   public boolean needsEveryReplayer(RunnableGeneration generation) {
     return generation.state() == GenerationState.BUILDING

@@ -10,6 +10,7 @@ import io.byssus.tables.TablePattern;
 import io.byssus.tables.TablePatterns;
 import io.byssus.tables.dynamodb.DynamoDbClients;
 import io.byssus.tables.dynamodb.DynamoDbOrigin;
+import io.byssus.tables.origin.AwsSettings;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.time.Duration;
@@ -89,7 +90,7 @@ public final class DynamoDbSettings {
             config.get(REGION),
             Optional.ofNullable(config.get(ENDPOINT)),
             Optional.ofNullable(config.get(STREAMS_ENDPOINT)),
-            Optional.of(new DynamoDbOrigin.KeyFiles(KEY_ID, KEY_SECRET))
+            Optional.of(new AwsSettings.KeyFiles(KEY_ID, KEY_SECRET))
                 .filter(settings -> config.containsKey(KEY_ID)),
             pollInterval());
     return new DynamoDbClients(origin, config::get, retries);

@@ -8,6 +8,7 @@ import io.byssus.changes.source.Capture;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.dynamodb.DynamoDbOrigin;
+import io.byssus.tables.origin.AwsSettings;
 import io.byssus.testkit.dynamodb.DynamoDbServer;
 import io.byssus.testkit.dynamodb.FakeDynamoDb;
 import java.io.IOException;
@@ -24,6 +25,8 @@ import org.awaitility.core.ThrowingRunnable;
 
 /** A capture of a DynamoDB server, and the mirrors that its topics amount to. */
 public final class DynamoDbCapture implements AutoCloseable {
+  static final AwsSettings.KeyFiles KEY = new AwsSettings.KeyFiles("key-id", "key-secret");
+
   /** Lets the fake's clock run fast, so that snapshots do not take seconds. */
   public static final FakeDynamoDb.Behavior FAST =
       new FakeDynamoDb.Behavior(Duration.ofMillis(200), 1_000, 0, Duration.ZERO, 0);
@@ -70,7 +73,7 @@ public final class DynamoDbCapture implements AutoCloseable {
             DynamoDbServer.REGION,
             Optional.of(server.endpoint()),
             Optional.empty(),
-            Optional.of(new DynamoDbOrigin.KeyFiles("key-id", "key-secret")),
+            Optional.of(KEY),
             Duration.ofMillis(server instanceof FakeDynamoDb ? 1 : 40)),
         List.of(tables),
         List.of("dynamodb.*.photo"),

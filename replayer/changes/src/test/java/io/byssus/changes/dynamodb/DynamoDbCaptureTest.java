@@ -162,7 +162,7 @@ class DynamoDbCaptureTest {
               DynamoDbServer.REGION,
               Optional.of(server.endpoint()),
               Optional.of(streams.endpoint()),
-              Optional.of(new DynamoDbOrigin.KeyFiles("key-id", "key-secret")),
+              Optional.of(DynamoDbCapture.KEY),
               Duration.ofMillis(1));
       source.close();
       source =

@@ -14,8 +14,8 @@ public interface HistoryFile extends AutoCloseable {
   /** Opens a file: Parquet where its name ends so, else {@link JsonLines}. */
   static HistoryFile open(Path file) throws IOException {
     return file.toString().endsWith(".parquet")
-        ? new ParquetEvents(file)
-        : new JsonLines(Files.newInputStream(file));
+        ? new ParquetEvents(file.toString(), Files.newByteChannel(file))
+        : new JsonLines(Files.newInputStream(file), file.toString());
   }
 
   /** The next event as JSON; null at the end. */

@@ -4,18 +4,17 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.BufferedInputStream;
+import io.byssus.files.Compression;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.Reader;
 import java.util.HexFormat;
-import java.util.zip.GZIPInputStream;
 
 /**
  * An event on each line; blank lines are skipped. The text is UTF-8, or UTF-16 with a byte order
- * mark, and may be compressed with gzip. Bytes that are not UTF-8 are passed on unchanged, so that
- * the event is rejected and not altered.
+ * mark, and may be {@link Compression compressed}. Bytes that are not UTF-8 are passed on
+ * unchanged, so that the event is rejected and not altered.
  */
 public final class JsonLines implements HistoryFile {
   private static final int BUFFER_SIZE = 1 << 16;
@@ -30,11 +29,13 @@ public final class JsonLines implements HistoryFile {
 
   /** Takes ownership of the stream. */
   public JsonLines(InputStream raw) throws IOException {
+    this(raw, "");
+  }
+
+  /** As {@link #JsonLines(InputStream)}, for a file whose name may indicate its codec. */
+  JsonLines(InputStream raw, String name) throws IOException {
     try {
-      InputStream bytes = new BufferedInputStream(raw);
-      if (startsWith(bytes, "1f8b")) {
-        bytes = new BufferedInputStream(new GZIPInputStream(bytes, BUFFER_SIZE));
-      }
+      InputStream bytes = Compression.open(raw, name);
       if (startsWith(bytes, "efbbbf")) {
         bytes.skipNBytes(3);
       }

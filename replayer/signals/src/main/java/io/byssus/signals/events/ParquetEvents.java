@@ -6,8 +6,8 @@ import io.byssus.parquet.ParquetValue;
 import io.byssus.parquet.UnreadableParquetException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.SeekableByteChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.LocalDateTime;
 import java.time.OffsetTime;
 import java.time.ZoneOffset;
@@ -24,13 +24,13 @@ import java.util.UUID;
  * base64, and null columns are absent.
  */
 final class ParquetEvents implements HistoryFile {
-  private final Path path;
+  private final String path;
   private final ParquetFile file;
 
-  ParquetEvents(Path path) throws IOException {
+  ParquetEvents(String path, SeekableByteChannel content) throws IOException {
     this.path = path;
     try {
-      this.file = ParquetFile.open(path);
+      this.file = ParquetFile.open(content);
     } catch (UnreadableParquetException e) {
       throw named(e);
     }

@@ -34,14 +34,25 @@ record HistoryCopy(Topics topics, KafkaClients kafka, HistoryFolder folder, List
       TopicPartition partition,
       Predicate<ProducerRecord<byte[], byte[]>> visitor)
       throws IOException {
+    return read(folder.open(part), part, copied, partition, visitor);
+  }
+
+  /** Reads a file as {@link SharedCopy.Source#read} does, and closes it. */
+  static boolean read(
+      HistoryFile file,
+      String name,
+      long copied,
+      TopicPartition partition,
+      Predicate<ProducerRecord<byte[], byte[]>> visitor)
+      throws IOException {
     long number = 0;
-    try (HistoryFile file = folder.open(part)) {
+    try (file) {
       for (byte[] event = file.next(); event != null; event = file.next()) {
         number++;
         if (number <= copied) {
           continue;
         }
-        byte[] key = (part + ":" + number).getBytes(UTF_8);
+        byte[] key = (name + ":" + number).getBytes(UTF_8);
         if (!visitor.test(
             new ProducerRecord<>(partition.topic(), partition.partition(), key, event))) {
           return false;

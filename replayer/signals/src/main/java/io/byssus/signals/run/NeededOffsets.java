@@ -56,7 +56,7 @@ final class NeededOffsets {
     List<TopicPartition> partitions = topics.partitions(topic);
     // In this order, the newest timestamp covers every record before the end.
     Map<TopicPartition, Long> ends = topics.ends(partitions);
-    Map<TopicPartition, Long> newest = timestamps(partitions, OffsetSpec.maxTimestamp());
+    Map<TopicPartition, Long> newest = timestamps(topics, partitions, OffsetSpec.maxTimestamp());
     ends.keySet()
         .removeIf(
             at -> ends.get(at) <= stored.getOrDefault(at, 0L) || !isOld(newest.get(at), keptMs));
@@ -119,7 +119,7 @@ final class NeededOffsets {
   boolean areDeleted(String topic, long keptMs, boolean hasTopics) {
     List<TopicPartition> partitions = topics.partitions(topic);
     Map<TopicPartition, Long> starts = topics.offsets(partitions, OffsetSpec.earliest());
-    Map<TopicPartition, Long> oldest = timestamps(partitions, OffsetSpec.forTimestamp(0));
+    Map<TopicPartition, Long> oldest = timestamps(topics, partitions, OffsetSpec.forTimestamp(0));
     List<TopicPartition> suspect =
         partitions.stream()
             .filter(at -> starts.get(at) > 0 && !isOld(oldest.get(at), keptMs))
@@ -136,7 +136,8 @@ final class NeededOffsets {
     return timestampMs >= 0 && timestampMs <= keptMs;
   }
 
-  private Map<TopicPartition, Long> timestamps(List<TopicPartition> partitions, OffsetSpec spec) {
+  static Map<TopicPartition, Long> timestamps(
+      Topics topics, List<TopicPartition> partitions, OffsetSpec spec) {
     Map<TopicPartition, OffsetSpec> request = new HashMap<>();
     partitions.forEach(partition -> request.put(partition, spec));
     Map<TopicPartition, ListOffsetsResultInfo> found =

@@ -11,7 +11,9 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
@@ -38,14 +40,20 @@ final class SharedCopy implements AutoCloseable {
   private static final Duration POLL = Duration.ofMillis(100);
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(3);
 
+  /** A member does not poll while it skips the copied records of a large file. */
+  private static final Duration MAX_POLL_INTERVAL = Duration.ofMinutes(30);
+
   private final Topics topics;
+  private final String group;
   private final List<TopicPartition> partitions;
+  private final Map<Integer, NavigableSet<String>> parts = new HashMap<>();
   private final Source source;
   private final LongConsumer copied;
   private final KafkaConsumer<byte[], byte[]> member;
   private final KafkaProducer<byte[], byte[]> producer;
   private final List<ProducerRecord<byte[], byte[]>> batch = new ArrayList<>();
   private long batchBytes;
+  private long batchNewestMs;
   private long count;
 
   /** The progress of the partitions that this process has; emptied by each rebalance. */
@@ -55,6 +63,16 @@ final class SharedCopy implements AutoCloseable {
   interface Source {
     /** The names of its parts, sorted as text. */
     List<String> parts();
+
+    /** The number of the partition to which a part belongs. */
+    default int partition(String part, int partitions) {
+      return Math.floorMod(part.hashCode(), partitions);
+    }
+
+    /** The event time of a record's value; 0 if it is unknown. */
+    default long timeMs(byte[] value) {
+      return 0;
+    }
 
     /**
      * Passes the records of a part to {@code visitor}, until it returns false.
@@ -80,18 +98,31 @@ final class SharedCopy implements AutoCloseable {
    * @param part the current or last one; empty if none was begun
    * @param records how many of its records are copied, or {@link #ALL}
    * @param done whether all parts are copied
+   * @param newestMs the latest {@link Source#timeMs} of the copied records. Formats before 5 cannot
+   *     read it, so it is stored only if it is not 0
    */
-  record Progress(String part, long records, boolean done) {
+  record Progress(String part, long records, boolean done, long newestMs) {
     static final long ALL = -1;
     static final Progress NONE = new Progress("", ALL, false);
 
+    Progress(String part, long records, boolean done) {
+      this(part, records, done, 0);
+    }
+
     static Progress of(OffsetAndMetadata committed) {
       String[] fields = committed.metadata().split(" ", 3);
-      return new Progress(fields[2], Long.parseLong(fields[1]), fields[0].equals("done"));
+      String[] state = fields[0].split("@", 2);
+      long newestMs = state.length > 1 ? Long.parseLong(state[1]) : 0;
+      return new Progress(fields[2], Long.parseLong(fields[1]), state[0].equals("done"), newestMs);
     }
 
     OffsetAndMetadata toOffset() {
-      return new OffsetAndMetadata(0, (done ? "done " : "open ") + records + " " + part);
+      String state = (done ? "done" : "open") + (newestMs > 0 ? "@" + newestMs : "");
+      return new OffsetAndMetadata(0, state + " " + records + " " + part);
+    }
+
+    private Progress at(String nextPart, long nextRecords) {
+      return new Progress(nextPart, nextRecords, false, newestMs);
     }
 
     boolean isBefore(String other) {
@@ -111,16 +142,26 @@ final class SharedCopy implements AutoCloseable {
       List<TopicPartition> partitions,
       Source source,
       LongConsumer copied) {
+    this(topics, kafka, partitions.get(0).topic(), partitions, source, copied);
+  }
+
+  /** Creates the Kafka clients of one of several copies into a topic, which have a group each. */
+  SharedCopy(
+      Topics topics,
+      KafkaClients kafka,
+      String group,
+      List<TopicPartition> partitions,
+      Source source,
+      LongConsumer copied) {
     this.topics = topics;
+    this.group = group;
     this.partitions = List.copyOf(partitions);
     this.source = source;
     this.copied = copied;
-    this.member = member(kafka, topic());
-    this.producer = producer(kafka, topic());
-  }
-
-  private String topic() {
-    return partitions.get(0).topic();
+    partitions.forEach(partition -> parts.put(partition.partition(), new TreeSet<>()));
+    source.parts().forEach(part -> parts.get(source.partition(part, partitions.size())).add(part));
+    this.member = member(kafka, group);
+    this.producer = producer(kafka, group);
   }
 
   /** Copies this process's share, and returns when all replayers have finished. */
@@ -128,9 +169,9 @@ final class SharedCopy implements AutoCloseable {
     copied.accept(0);
     try {
       producer.initTransactions();
-      member.subscribe(List.of(topic()), new Rebalances());
-      while (!isDone(topics, partitions)) {
-        member.poll(POLL);
+      member.subscribe(List.of(partitions.get(0).topic()), new Rebalances());
+      while (hasWork() || !isDone(topics, group, partitions)) {
+        member.poll(hasWork() ? Duration.ZERO : POLL);
         readProgress();
         for (TopicPartition partition : partitions) {
           if (open.containsKey(partition) && !open.get(partition).done()) {
@@ -147,14 +188,27 @@ final class SharedCopy implements AutoCloseable {
 
   /** Whether all parts are copied. */
   static boolean isDone(Topics topics, List<TopicPartition> partitions) {
-    String group = partitions.get(0).topic();
+    return isDone(topics, partitions.get(0).topic(), partitions);
+  }
+
+  private static boolean isDone(Topics topics, String group, List<TopicPartition> partitions) {
+    return committed(topics, group, partitions).stream().allMatch(Progress::done);
+  }
+
+  /** The committed progress of each partition. */
+  static List<Progress> committed(Topics topics, String group, List<TopicPartition> partitions) {
     Map<TopicPartition, OffsetAndMetadata> committed =
         Topics.get(
             topics.admin().listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata(),
             "read the offsets of group " + group);
     return partitions.stream()
         .map(committed::get)
-        .allMatch(at -> at != null && Progress.of(at).done());
+        .map(at -> at == null ? Progress.NONE : Progress.of(at))
+        .toList();
+  }
+
+  private boolean hasWork() {
+    return !open.values().stream().allMatch(Progress::done);
   }
 
   private void readProgress() {
@@ -172,20 +226,18 @@ final class SharedCopy implements AutoCloseable {
   private void copyNextPart(TopicPartition partition) throws IOException {
     Progress from = open.get(partition);
     Optional<String> next =
-        source.parts().stream()
-            .filter(
-                part -> Math.floorMod(part.hashCode(), partitions.size()) == partition.partition())
+        parts.get(partition.partition()).tailSet(from.part()).stream()
             .filter(from::isBefore)
             .findFirst();
     if (next.isEmpty()) {
-      commit(partition, new Progress(from.part(), from.records(), true));
+      commit(partition, new Progress(from.part(), from.records(), true, from.newestMs()));
       return;
     }
     String part = next.get();
     long before = part.equals(from.part()) ? from.records() : 0;
-    open.put(partition, new Progress(part, before, false));
+    open.put(partition, from.at(part, before));
     if (source.read(part, before, partition, record -> add(partition, record))) {
-      commit(partition, new Progress(part, Progress.ALL, false));
+      commit(partition, open.get(partition).at(part, Progress.ALL));
     }
   }
 
@@ -193,16 +245,19 @@ final class SharedCopy implements AutoCloseable {
   private boolean add(TopicPartition partition, ProducerRecord<byte[], byte[]> record) {
     batch.add(record);
     batchBytes += record.key().length + record.value().length;
+    batchNewestMs = Math.max(batchNewestMs, source.timeMs(record.value()));
     if (batch.size() == BATCH_RECORDS || batchBytes >= BATCH_BYTES) {
       Progress last = open.get(partition);
-      commit(partition, new Progress(last.part(), last.records() + batch.size(), false));
+      commit(partition, last.at(last.part(), last.records() + batch.size()));
       member.poll(Duration.ZERO);
     }
     return open.containsKey(partition);
   }
 
   /** The batch is read first, so that a slow source does not make the transaction time out. */
-  private void commit(TopicPartition partition, Progress progress) {
+  private void commit(TopicPartition partition, Progress reached) {
+    long newestMs = Math.max(reached.newestMs(), batchNewestMs);
+    var progress = new Progress(reached.part(), reached.records(), reached.done(), newestMs);
     producer.beginTransaction();
     for (ProducerRecord<byte[], byte[]> record : batch) {
       // If the send fails, so does the commit.
@@ -215,6 +270,7 @@ final class SharedCopy implements AutoCloseable {
     count += batch.size();
     batch.clear();
     batchBytes = 0;
+    batchNewestMs = 0;
     copied.accept(count);
   }
 
@@ -232,24 +288,32 @@ final class SharedCopy implements AutoCloseable {
     }
   }
 
-  private static KafkaConsumer<byte[], byte[]> member(KafkaClients kafka, String topic) {
+  private static KafkaConsumer<byte[], byte[]> member(KafkaClients kafka, String group) {
     Map<String, Object> settings = new HashMap<>(kafka.memberSettings());
-    settings.put(ConsumerConfig.GROUP_ID_CONFIG, topic);
-    return kafka.consumer(topic, settings);
+    settings.put(ConsumerConfig.GROUP_ID_CONFIG, group);
+    settings.put(ConsumerConfig.MAX_POLL_INTERVAL_MS_CONFIG, (int) MAX_POLL_INTERVAL.toMillis());
+    return kafka.consumer(group, settings);
   }
 
-  private static KafkaProducer<byte[], byte[]> producer(KafkaClients kafka, String topic) {
+  private static KafkaProducer<byte[], byte[]> producer(KafkaClients kafka, String group) {
     Map<String, Object> settings = new HashMap<>();
     settings.put(ProducerConfig.LINGER_MS_CONFIG, 5);
     settings.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, "lz4");
     settings.put(ProducerConfig.MAX_REQUEST_SIZE_CONFIG, StreamsSettings.MOST_RECORD_BYTES);
-    return kafka.transactionalProducer(topic, settings);
+    return kafka.transactionalProducer(group, settings);
   }
 
   /** Aborts what is not committed. */
   @Override
   public void close() {
-    producer.close(CLOSE_TIMEOUT);
-    member.close();
+    // An interrupted thread would not leave the group, which then waits for its session to expire.
+    boolean interrupted = Thread.interrupted();
+    try (member) {
+      producer.close(CLOSE_TIMEOUT);
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
   }
 }

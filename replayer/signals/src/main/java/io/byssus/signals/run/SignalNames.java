@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * What everything is called that belongs to one generation.
@@ -168,6 +169,13 @@ record SignalNames(String cluster, DefinitionName definition, int generation) {
       }
     }
     return histories;
+  }
+
+  /** The groups that copy the {@link #histories}. */
+  List<String> historyGroups(EventSpec spec) {
+    return histories(spec).values().stream()
+        .flatMap(topic -> spec.readsS3() ? LakeHistory.groups(topic) : Stream.of(topic))
+        .toList();
   }
 
   /** The repartition topic, if the generation keeps events. */

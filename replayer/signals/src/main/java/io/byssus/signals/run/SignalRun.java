@@ -16,9 +16,7 @@ import io.byssus.replayer.streams.BackupClients;
 import io.byssus.replayer.streams.ExtraThreads;
 import io.byssus.replayer.streams.RecordGate;
 import io.byssus.replayer.streams.StreamsLoop;
-import io.byssus.replayer.streams.StreamsRemoval;
 import io.byssus.runtime.kafka.Topics;
-import io.byssus.signals.epochs.EpochPlan;
 import io.byssus.signals.epochs.OwnerLoop;
 import io.byssus.signals.events.EventPlugins;
 import io.byssus.signals.forget.ForgottenUsers;
@@ -35,7 +33,6 @@ import io.byssus.tables.flow.FlowContext;
 import io.byssus.tables.types.StoredTypes;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -82,6 +79,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
   /** Not empty while history files or inherited results are copied. */
   private volatile String progress = "";
 
+  private volatile List<String> historyWarnings = List.of();
   private volatile Inheritance inheritance = Inheritance.NONE;
 
   /** Why the results must not be served although the application runs; empty if they may. */
@@ -151,17 +149,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
 
   /** Removes the generation's topics, groups and namespaces. */
   public static void remove(RunnableGeneration generation, ReplayerContext context) {
-    SignalNames names = names(generation, context);
-    List<String> groups =
-        new ArrayList<>(List.of(names.application(), names.sinkGroup(), names.forgetGroup()));
-    groups.addAll(List.of(names.inheritance(), EpochPlan.group(names.application())));
-    groups.addAll(names.histories((EventSpec) generation.spec()).values());
-    StreamsRemoval.remove(
-        context,
-        names.application(),
-        groups,
-        names.namespaces((EventSpec) generation.spec()).values(),
-        SignalTopology.internalTopics((EventSpec) generation.spec()));
+    SignalSetup.remove(names(generation, context), (EventSpec) generation.spec(), context);
   }
 
   private static SignalNames names(RunnableGeneration generation, ReplayerContext context) {
@@ -193,7 +181,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
       } else {
         setup.checkOffsets(backup, results);
       }
-      setup.copyHistory(events -> progress = "copying events from files: " + events + " so far");
+      historyWarnings = setup.copyHistory(text -> progress = text);
     } finally {
       progress = "";
     }
@@ -344,7 +332,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
             .setRecords(counts.all())
             .setLagRecords(meters.lag())
             .addAllWarnings(backup.warnings());
-    events.addAllWarnings(plan.spec().warnings());
+    events.addAllWarnings(plan.spec().warnings()).addAllWarnings(historyWarnings);
     eraser.warning().ifPresent(events::addWarnings);
     inheritance.warning(CLOCK.millis()).ifPresent(events::addWarnings);
     retractionWarning.ifPresent(events::addWarnings);

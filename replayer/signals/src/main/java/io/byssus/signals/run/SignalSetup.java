@@ -2,14 +2,17 @@ package io.byssus.signals.run;
 
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.replayer.OffsetBackup;
+import io.byssus.replayer.streams.StreamsRemoval;
 import io.byssus.replayer.streams.StreamsSettings;
 import io.byssus.runtime.kafka.TopicReader;
 import io.byssus.runtime.kafka.TopicSpec;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.epochs.Draft;
+import io.byssus.signals.epochs.EpochPlan;
 import io.byssus.signals.events.HistoryFolder;
 import io.byssus.signals.forget.ForgottenUsers;
 import io.byssus.signals.spec.AggregateSpec;
+import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.topology.SignalPlan;
 import io.byssus.signals.topology.SignalTopology;
 import io.byssus.sinks.ResultTopics;
@@ -17,11 +20,14 @@ import io.byssus.tables.ControlRecords;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.cuts.Mark;
 import io.byssus.tables.flow.DueTimes;
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
@@ -141,10 +147,19 @@ record SignalSetup(SignalNames names, SignalPlan plan, ReplayerContext context, 
   /**
    * Copies the history files into their topics, together with the other replayers.
    *
-   * @param copied receives the number of events that this process has copied
+   * @param progress receives the text for the generation's status
+   * @return the warnings about the history
    */
-  void copyHistory(LongConsumer copied) throws InterruptedException {
+  List<String> copyHistory(Consumer<String> progress) throws InterruptedException {
+    List<String> warnings = new ArrayList<>();
+    LongConsumer copied =
+        count -> progress.accept("copying events from files: " + count + " so far");
     for (Map.Entry<String, String> history : plan.histories().entrySet()) {
+      Optional<LakeHistory> lake = lake(history.getKey(), history.getValue());
+      if (lake.isPresent()) {
+        warnings.addAll(lake.get().copy(this::isBuilt, progress));
+        continue;
+      }
       List<TopicPartition> copies =
           topics.create(history.getValue(), HistoryCopy.PARTITIONS, StreamsSettings.KEPT);
       if (SharedCopy.isDone(topics, copies) || isBuilt()) {
@@ -161,6 +176,23 @@ record SignalSetup(SignalNames names, SignalPlan plan, ReplayerContext context, 
         copy.run();
       }
     }
+    return warnings;
+  }
+
+  private Optional<LakeHistory> lake(String events, String copies) {
+    return plan.spec().sources().stream()
+        .filter(source -> source.topic().equals(events) && source.s3().isPresent())
+        .findFirst()
+        .map(
+            source ->
+                new LakeHistory(
+                    topics,
+                    context.kafka(),
+                    context.secrets(),
+                    source,
+                    new HistoryGap(topics, events, plan.spec().lifetime(source), Clock.systemUTC()),
+                    copies,
+                    plan.spec().partitions()));
   }
 
   /**
@@ -185,6 +217,20 @@ record SignalSetup(SignalNames names, SignalPlan plan, ReplayerContext context, 
     try (var copy = new SharedCopy(topics, context.kafka(), work, results, copied)) {
       copy.run();
     }
+  }
+
+  /** Removes the generation's topics, groups and namespaces. */
+  static void remove(SignalNames names, EventSpec spec, ReplayerContext context) {
+    List<String> groups =
+        new ArrayList<>(List.of(names.application(), names.sinkGroup(), names.forgetGroup()));
+    groups.addAll(List.of(names.inheritance(), EpochPlan.group(names.application())));
+    groups.addAll(names.historyGroups(spec));
+    StreamsRemoval.remove(
+        context,
+        names.application(),
+        groups,
+        names.namespaces(spec).values(),
+        SignalTopology.internalTopics(spec));
   }
 
   /** A built generation has all of its history, and its files may have been deleted since. */

@@ -205,7 +205,7 @@ public record AggregateSpec(
 
     @Override
     public Map<String, Integer> settingFormats(AggregateSpec spec) {
-      if (spec.atomicity().isPresent()) {
+      if (spec.atomicity().isPresent() || spec.readsS3()) {
         return super.settingFormats(spec);
       }
       if (spec.isOverTable()) {

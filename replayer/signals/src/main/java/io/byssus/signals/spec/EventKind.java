@@ -48,7 +48,15 @@ abstract class EventKind<T extends EventSpec> implements DefinitionKind<T> {
     if (spec.atomicity().isPresent()) {
       return Map.of(Atomicity.KEY, Formats.GATES);
     }
+    if (spec.readsS3()) {
+      return Map.of("s3", Formats.S3_HISTORY);
+    }
     return spec.tables().isEmpty() ? Map.of() : Map.of("from", TableInput.FORMAT);
+  }
+
+  @Override
+  public List<String> refusals(T spec) {
+    return S3Spec.refusals(spec.sources());
   }
 
   @Override

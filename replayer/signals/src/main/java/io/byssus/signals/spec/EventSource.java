@@ -24,6 +24,7 @@ import java.util.stream.Stream;
  * @param protobuf the type of the topic's messages
  * @param registry has the schemas of the topic's messages; without it and a type they are JSON
  * @param history files with events that the topic no longer has
+ * @param s3 the server of the {@code s3://} addresses in {@code history}
  * @param partial whether results may be built without the events that the topic no longer has
  * @param function a class that reads events before the expressions do
  * @param user whose an event is
@@ -39,6 +40,7 @@ public record EventSource(
     Optional<ProtobufType> protobuf,
     Optional<RegistrySpec> registry,
     List<String> history,
+    Optional<S3Spec> s3,
     boolean partial,
     Optional<String> function,
     String user,
@@ -59,6 +61,7 @@ public record EventSource(
           Optional.empty(),
           Optional.empty(),
           List.of(),
+          Optional.empty(),
           false,
           Optional.empty(),
           "event.user",
@@ -98,6 +101,9 @@ public record EventSource(
           "sources",
           "set 'topic', 'signal', 'from' and 'history' in each entry of 'sources', not next to"
               + " 'sources'");
+    }
+    if (top.s3().isPresent()) {
+      spec.problem("s3", "set it next to 'history' in an entry of 'sources'");
     }
     if (sources.size() > MAX_SOURCES) {
       spec.problem("sources", "has " + sources.size() + " entries; the limit is " + MAX_SOURCES);
@@ -155,6 +161,8 @@ public record EventSource(
         use.condition().isPresent() ? TableSource.ROW_VARIABLES : Expressions.EVENT;
     Optional<ProtobufType> protobuf = spec.optionalSection("protobuf", ProtobufType::read);
     Optional<RegistrySpec> registry = spec.optionalSection("schemaRegistry", RegistrySpec::read);
+    List<String> history = S3Spec.readHistory(spec);
+    Optional<S3Spec> s3 = spec.optionalSection("s3", S3Spec::read);
     boolean inheritsFormat =
         signal.isEmpty() && table.isEmpty() && protobuf.isEmpty() && registry.isEmpty();
     return new EventSource(
@@ -163,11 +171,8 @@ public record EventSource(
         table,
         inheritsFormat ? defaults.protobuf() : protobuf,
         inheritsFormat ? defaults.registry() : registry,
-        spec.allMatching("history", ProtobufType.FILE, ProtobufType.FILE_SHAPE)
-            .about(
-                "files of older events that are no longer in the topic. The files are JSON lines or"
-                    + " Parquet, in the replayers' history directory; * matches any characters")
-            .orElse(List.of()),
+        history,
+        s3,
         spec.flag("partial")
             .about(
                 "whether a changed definition may replace the current results even though Kafka has"
@@ -226,13 +231,14 @@ public record EventSource(
           "history",
           "names " + history.size() + " files; the limit is 100, so match several files with *");
     }
+    S3Spec.check(this, spec);
     return this;
   }
 
   EventSource withType(Optional<TableType> other) {
     return new EventSource(
-        topic, signal, table, protobuf, registry, history, partial, function, user, time, id, where,
-        other);
+        topic, signal, table, protobuf, registry, history, s3, partial, function, user, time, id,
+        where, other);
   }
 
   /** Whether fractions are read without rounding. A plug-in's interface promises doubles. */

@@ -75,6 +75,7 @@ public sealed interface EventSpec extends ReadsTopics, DerivedTable
           .map(TableInput::from)
           .ifPresent(needs::readsResults);
       source.history().forEach(needs::history);
+      source.s3().ifPresent(s3 -> s3.addNeeds(needs));
       source.function().ifPresent(needs::plugin);
       source.protobuf().ifPresent(type -> needs.plugin(type.file()));
       source
@@ -90,6 +91,11 @@ public sealed interface EventSpec extends ReadsTopics, DerivedTable
   @Override
   default List<TableInput> inputTables() {
     return sources().stream().flatMap(source -> source.input().stream()).toList();
+  }
+
+  /** Whether a source has its history in S3. */
+  default boolean readsS3() {
+    return sources().stream().anyMatch(source -> source.s3().isPresent());
   }
 
   /** The sources that set 'from'. */

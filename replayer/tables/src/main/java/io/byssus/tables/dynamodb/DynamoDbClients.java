@@ -10,16 +10,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
-import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
 import software.amazon.awssdk.awscore.client.builder.AwsSyncClientBuilder;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.client.config.ClientOverrideConfiguration;
-import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.profiles.ProfileFile;
@@ -63,25 +60,13 @@ public final class DynamoDbClients implements AutoCloseable {
    */
   public DynamoDbClients(DynamoDbOrigin origin, UnaryOperator<String> secrets, boolean retries) {
     this.origin = origin;
-    credentials =
-        origin
-            .keyFiles()
-            .map(files -> key(secrets.apply(files.id()), secrets.apply(files.secret())))
-            .orElseGet(AwsIdentity::new);
+    credentials = origin.keyFiles().map(files -> files.read(secrets)).orElseGet(AwsIdentity::new);
     tables = build(DynamoDbClient.builder(), origin.endpoint(), retries);
     streams =
         build(
             DynamoDbStreamsClient.builder(),
             origin.streamsEndpoint().or(origin::endpoint),
             retries);
-  }
-
-  private static AwsCredentialsProvider key(String id, String secret) {
-    if (!id.strip().matches("\\p{Graph}+") || secret.isBlank()) {
-      throw SdkClientException.create(
-          "accessKeyIdFile and secretAccessKeyFile must each contain one line with only the value");
-    }
-    return StaticCredentialsProvider.create(AwsBasicCredentials.create(id.strip(), secret.strip()));
   }
 
   private <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C build(
