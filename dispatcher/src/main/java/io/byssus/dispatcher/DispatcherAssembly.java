@@ -28,10 +28,12 @@ import io.byssus.dispatcher.reads.ReadPath;
 import io.byssus.dispatcher.reads.TailService;
 import io.byssus.dispatcher.writes.FullDisks;
 import io.byssus.dispatcher.writes.FullNamespaces;
+import io.byssus.dispatcher.writes.PartUploads;
 import io.byssus.dispatcher.writes.WriteParts;
 import io.byssus.dispatcher.writes.WriteStreamHost;
 import io.byssus.model.StampTimes;
 import io.byssus.proto.admin.v1.BackupServiceGrpc;
+import io.byssus.proto.admin.v1.FileLoadServiceGrpc;
 import io.byssus.proto.admin.v1.MemberServiceGrpc;
 import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.proto.admin.v1.PoolServiceGrpc;
@@ -275,6 +277,7 @@ final class DispatcherAssembly implements NodeRuntime.Assembly {
     TailService tails = new TailService(reads, System::nanoTime);
     DefinitionService definitions =
         new DefinitionService(leader, context.kafka(), context::clusterName, map::current);
+    PartUploads uploads = new PartUploads(map::current, quotas, channels::forScans, timer);
     List<BindableService> blocking = new ArrayList<>();
     families.forEach(family -> blocking.addAll(family.dispatcherServices(context)));
     blocking.addAll(
@@ -287,6 +290,10 @@ final class DispatcherAssembly implements NodeRuntime.Assembly {
             () -> Rpcs.of(MemberServiceGrpc.getServiceDescriptor()).forwardRest(leader),
             () -> Rpcs.of(PoolServiceGrpc.getServiceDescriptor()).forwardRest(leader),
             () -> Rpcs.of(ReplaceServiceGrpc.getServiceDescriptor()).forwardRest(leader),
+            () ->
+                Rpcs.of(FileLoadServiceGrpc.getServiceDescriptor())
+                    .bidiStream(FileLoadServiceGrpc.getUploadPartMethod(), uploads::open)
+                    .forwardRest(leader),
             new AccessService(leader),
             definitions,
             operations));

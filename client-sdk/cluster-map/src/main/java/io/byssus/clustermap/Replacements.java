@@ -35,6 +35,11 @@ public final class Replacements {
     return role == Role.LOADING || role == Role.SEALED;
   }
 
+  /** Whether the namespace belongs to a load that has been neither committed nor deleted. */
+  public static boolean isOpenLoad(NamespaceEntry entry) {
+    return isStaging(entry) && ClusterImage.isActive(entry);
+  }
+
   /** Whether the namespace's records come from files in the object store. */
   public static boolean isFromFiles(NamespaceEntry entry) {
     return entry.getReplacement().hasFiles();

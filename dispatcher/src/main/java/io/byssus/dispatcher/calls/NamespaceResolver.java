@@ -177,6 +177,11 @@ public final class NamespaceResolver {
           "namespace '%s' is read-only, because its load has ended or it has been replaced; write to '%s'"
               .formatted(name, Replacements.name(namespace)));
     }
+    if (Replacements.isFromFiles(namespace) && Replacements.isStaging(namespace)) {
+      throw new ByssusException(
+          ErrorCode.NAMESPACE_READ_ONLY,
+          "namespace '%s' is being loaded from files, and accepts no writes".formatted(name));
+    }
     ClusterImage.checkId(namespace, expectedId);
   }
 

@@ -35,7 +35,12 @@ public record BlockHeader(int records, int rawBytes, int storedBytes) {
     return header;
   }
 
-  static BlockHeader read(ByteBuffer bytes) throws InvalidPartException {
+  /**
+   * Reads a header.
+   *
+   * @throws InvalidPartException if it is invalid
+   */
+  public static BlockHeader read(ByteBuffer bytes) throws InvalidPartException {
     if (bytes.remaining() < BYTES) {
       throw new InvalidPartException("a block ends within its header");
     }

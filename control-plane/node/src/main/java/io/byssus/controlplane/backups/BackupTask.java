@@ -88,7 +88,8 @@ public final class BackupTask implements LeaderTask {
                   fence,
                   new TakeOver(term, settings, fence),
                   new EarlierBackups(term, settings, fence),
-                  new EarlierBackupList(settings, term::nanos));
+                  new EarlierBackupList(settings, term::nanos),
+                  new PartCollector(opened, fence, term::nanos));
             });
   }
 
@@ -102,6 +103,7 @@ public final class BackupTask implements LeaderTask {
             loop("store-claims", StoreWork::isReady, this::claim),
             loop("backups", this::holdsStore, this::schedule),
             loop("backup-verifier", StoreWork::isReady, state -> work().verifier().turn(state)),
+            loop("load-parts", this::holdsStore, state -> work().parts().turn(state)),
             loop("recovery", state -> true, this::recover),
             loop("ancestors", StoreWork::isReady, this::changeAncestors),
             loop("earlier-backups", state -> true, state -> work().earlierList().turn(state)));

@@ -18,7 +18,8 @@ record StoreWork(
     StoreFence fence,
     TakeOver takeOver,
     EarlierBackups earlier,
-    EarlierBackupList earlierList) {
+    EarlierBackupList earlierList,
+    PartCollector parts) {
 
   /** Whether a cluster may take snapshots: older releases cannot read the catalog. */
   static boolean isReady(ControlPlaneState state) {

@@ -69,14 +69,23 @@ public final class ReplaceService implements BindableService {
   }
 
   private StartLoadResponse startLoad(StartLoadRequest request) {
-    ClusterImage image = submit(Step.START, request.getNamespace(), 0);
-    NamespaceEntry staging = image.namespaces().stream().reduce((a, b) -> b).orElseThrow();
-    // A dispatcher needs the entry to find the name whose permissions apply to the load's writes.
-    await(() -> dispatcherBehind(staging));
     return StartLoadResponse.newBuilder()
-        .setStaging(NamespaceAdmin.described(staging))
+        .setStaging(NamespaceAdmin.described(start(Step.START, request.getNamespace())))
         .setKeepMs(keep.toMillis())
         .build();
+  }
+
+  /** Creates a staging namespace. */
+  NamespaceEntry start(Step step, String name) {
+    ClusterImage image = submit(step, name, 0);
+    NamespaceEntry staging = image.namespaces().stream().reduce((a, b) -> b).orElseThrow();
+    // A dispatcher needs the entry to find the name whose permissions apply to the load's writes.
+    await(POLL_INTERVAL, () -> dispatcherBehind(staging));
+    return staging;
+  }
+
+  long keepMillis() {
+    return keep.toMillis();
   }
 
   private RenewLoadResponse renewLoad(RenewLoadRequest request) {
@@ -90,14 +99,15 @@ public final class ReplaceService implements BindableService {
 
   private CommitLoadResponse commitLoad(CommitLoadRequest request) {
     String name = request.getNamespace();
-    Optional<String> obstacle = await(() -> commit(name, request.getStagingId()));
+    Optional<String> obstacle =
+        await(POLL_INTERVAL, () -> commit(Step.SEAL, name, request.getStagingId()));
     return CommitLoadResponse.newBuilder().setProgress(progress(name, obstacle)).build();
   }
 
   /** Takes the steps that are possible now, and returns what the next one waits for. */
-  private Optional<String> commit(String name, int id) {
+  Optional<String> commit(Step seal, String name, int id) {
     LeaderTerm term = leadership.term();
-    ClusterImage image = term.submit(command(Step.SEAL, name, id)).image();
+    ClusterImage image = term.submit(command(seal, name, id)).image();
     NamespaceEntry loaded = image.namespace(id).orElseThrow();
     if (Replacements.isStaging(loaded)) {
       Optional<String> obstacle =
@@ -127,7 +137,7 @@ public final class ReplaceService implements BindableService {
       log.info("Rolled a namespace back: name={} id={}", name, current.getRules().getNamespaceId());
     }
     return RollBackNamespaceResponse.newBuilder()
-        .setProgress(progress(name, await(() -> dispatcherBehind(current))))
+        .setProgress(progress(name, await(POLL_INTERVAL, () -> dispatcherBehind(current))))
         .setChanged(changed)
         .build();
   }
@@ -138,7 +148,7 @@ public final class ReplaceService implements BindableService {
         term.state().image(), entry, term.reports(), term.millis());
   }
 
-  private SwitchProgress progress(String name, Optional<String> obstacle) {
+  SwitchProgress progress(String name, Optional<String> obstacle) {
     ClusterImage image = leadership.require().image();
     NamespaceEntry current = image.namespace(name).orElseThrow(() -> image.namespaceNotFound(name));
     SwitchProgress.Builder progress =
@@ -150,11 +160,11 @@ public final class ReplaceService implements BindableService {
     return progress.build();
   }
 
-  private ClusterImage submit(Step step, String name, int id) {
+  ClusterImage submit(Step step, String name, int id) {
     return leadership.submit(command(step, name, id)).image();
   }
 
-  private ControlCommand.Builder command(Step step, String name, int id) {
+  ControlCommand.Builder command(Step step, String name, int id) {
     return ControlCommand.newBuilder()
         .setReplace(
             ReplaceCommand.newBuilder()
@@ -165,7 +175,7 @@ public final class ReplaceService implements BindableService {
   }
 
   /** Waits for at most half of the call's time, and returns the obstacle that remains. */
-  private static Optional<String> await(Supplier<Optional<String>> obstacle) {
+  static Optional<String> await(Duration interval, Supplier<Optional<String>> obstacle) {
     Deadline deadline = Context.current().getDeadline();
     long nanos = deadline == null ? Long.MAX_VALUE : deadline.timeRemaining(TimeUnit.NANOSECONDS);
     Duration wait = Duration.ofNanos(Math.min(MAX_WAIT.toNanos(), nanos / 2));
@@ -173,7 +183,7 @@ public final class ReplaceService implements BindableService {
       // A loader that was killed must not switch the name later.
       return Await.value(
           wait,
-          POLL_INTERVAL,
+          interval,
           () ->
               Context.current().isCancelled()
                   ? Optional.of("the call was cancelled")

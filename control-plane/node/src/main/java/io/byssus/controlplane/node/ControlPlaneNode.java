@@ -23,6 +23,8 @@ import io.byssus.controlplane.members.GroupView;
 import io.byssus.controlplane.members.MemberHost;
 import io.byssus.controlplane.members.ReleaseSurvey;
 import io.byssus.controlplane.members.UpgradeTask;
+import io.byssus.controlplane.namespaces.FileLoadService;
+import io.byssus.controlplane.namespaces.FileLoadTask;
 import io.byssus.controlplane.namespaces.NamespaceAdmin;
 import io.byssus.controlplane.namespaces.PurgeService;
 import io.byssus.controlplane.namespaces.QuotaTask;
@@ -149,6 +151,7 @@ public final class ControlPlaneNode implements AutoCloseable {
                 space::measure));
     startLeaderTasks(leadership, members, kafka, releases, data, metrics);
     PolicyService policy = new PolicyService(leadership::require);
+    ReplaceService replace = new ReplaceService(leadership, config.namespaceGrace());
     AdminService admin =
         new AdminService(
             leadership,
@@ -165,8 +168,8 @@ public final class ControlPlaneNode implements AutoCloseable {
                 .service(ofThisCluster(members.memberService(), watches))
                 .service(members.groupService())
                 .service(ofThisCluster(policy, watches))
-                .serviceOnOwnPool(
-                    ofThisCluster(new ReplaceService(leadership, config.namespaceGrace()), watches))
+                .serviceOnOwnPool(ofThisCluster(replace, watches))
+                .serviceOnOwnPool(ofThisCluster(new FileLoadService(leadership, replace), watches))
                 .service(ofThisCluster(new AccessService(leadership, policy), watches))
                 .service(
                     ofThisCluster(
@@ -239,6 +242,7 @@ public final class ControlPlaneNode implements AutoCloseable {
                 new UpgradeTask(term, releases, config.finishUpgradeAfter()),
                 new OidcKeyTask(term),
                 new BackupTask(term, config.backups(), store, kafka, buffer, format, backupMetrics),
+                new FileLoadTask(term, store),
                 new RepairTask(term, new RebuildSources(kafka)),
                 new PoolTask(term, comparisons, store.isPresent()));
     node.closeAtStop("leader tasks", leadership).start(tasks);

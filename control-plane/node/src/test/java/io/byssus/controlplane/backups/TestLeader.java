@@ -262,7 +262,8 @@ final class TestLeader implements LeaderTerm.Group {
     var trimmer = new LogTrimmer(leader, CONFIG, null, health);
     var work =
         new StoreWork(
-            tasks, health, scheduler, audit, null, null, null, fence, takeOver, earlier, null);
+            tasks, health, scheduler, audit, null, null, null, fence, takeOver, earlier, null,
+            null);
     var status = new BackupStatus(state, CONFIG, trimmer).withStore(store, work, trimmer, nowMs);
     return Maps.uniqueIndex(status.getFindingsList(), BackupFinding::getKind);
   }

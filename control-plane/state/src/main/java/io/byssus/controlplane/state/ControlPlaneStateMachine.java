@@ -44,7 +44,8 @@ public final class ControlPlaneStateMachine {
     }
     try {
       requireRaised(state, known);
-      return new Decision.Accepted(changes(state, known));
+      return new Decision.Accepted(
+          FileLoadRules.completed(state, changes(state, known), known.getNowMs()));
     } catch (ByssusException rejection) {
       return new Decision.Rejected(rejection);
     }
@@ -124,7 +125,7 @@ public final class ControlPlaneStateMachine {
       case RESTORE_CLUSTER -> LogSwitch.restore(state, command.getRestoreCluster(), now);
       case REBUILD_DEFINITIONS ->
           DefinitionRecovery.rebuild(state, command.getRebuildDefinitions(), now);
-      case REPLACE -> Changes.of(ReplaceRules.change(state, command.getReplace(), now));
+      case REPLACE -> ReplaceRules.change(state, command.getReplace(), now);
       case PURGE -> PurgeRules.purge(state, command.getPurge(), now);
       case CHANGE_POLICY -> AccessRules.change(state, command.getChangePolicy(), now);
       case POOL -> PoolRules.apply(state, command.getPool(), now);

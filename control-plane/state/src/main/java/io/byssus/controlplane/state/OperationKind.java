@@ -31,6 +31,8 @@ public enum OperationKind {
   COMPARE("compare", Runner.LEADER),
   /** Replaces a replica's data. Arguments: shard, node, and for a damaged one, repair. */
   REBUILD_REPLICA("rebuild-replica", Runner.LEADER),
+  /** Loads a table from files; see {@link FileLoadRules}. Arguments: namespace, table. */
+  LOAD("load", Runner.LEADER),
   /** Restores a namespace; see {@link RestoreRules}. */
   RESTORE_NAMESPACE("restore-namespace", Runner.SERVER),
   /** Any other name. Only an operation on a definition may have one, which its family defines. */

@@ -76,7 +76,7 @@ public final class ReplacePlanner {
     return isOverdue(sealed, nowMs) ? Optional.empty() : behind;
   }
 
-  private static boolean servesNoReads(ReplicaReport report) {
+  static boolean servesNoReads(ReplicaReport report) {
     return report.getBuilding() || report.getState() == ReplicaState.HALTED;
   }
 

@@ -1,5 +1,6 @@
 package io.byssus.controlplane.state;
 
+import com.google.protobuf.ByteString;
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.clustermap.Replacements;
 import io.byssus.model.ByssusException;
@@ -18,12 +19,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The steps of a bulk replace. Repeating a step other than START changes nothing. Pure: state and
- * command in, changes out.
+ * The steps of a bulk replace. Repeating a step that starts no load changes nothing. Pure: state
+ * and command in, changes out.
  */
 public final class ReplaceRules {
   /** The maximum number of staging namespaces of one name. */
   static final int MAX_LOADS = 3;
+
+  static final String LOG_REPLACED =
+      "the log was replaced after the load started, and may have lost its writes";
 
   private final ControlPlaneState state;
   private final ClusterImage image;
@@ -39,7 +43,7 @@ public final class ReplaceRules {
     this.swap = new NameSwap(image.revision() + 1, nowMs, command.getKeepMs());
   }
 
-  static List<MapChange> change(ControlPlaneState state, ReplaceCommand command, long nowMs) {
+  static Changes change(ControlPlaneState state, ReplaceCommand command, long nowMs) {
     NamespaceNames.problem(command.getName())
         .ifPresent(
             problem -> {
@@ -48,15 +52,23 @@ public final class ReplaceRules {
     ReplaceRules rules = new ReplaceRules(state, command, nowMs);
     List<NamespaceEntry> changed =
         switch (command.getStep()) {
-          case START -> rules.start();
-          case RENEW, SEAL, SWITCH -> rules.advance();
+          case START, START_FILES -> rules.start();
+          case RENEW, LIST_FILES, SEAL, SEAL_FILES, SWITCH -> rules.advance();
           case ABORT -> rules.abort();
+          case FAIL_FILES -> rules.fail();
           case ROLL_BACK -> rules.rollBack();
           case EXPIRE -> rules.expire();
-          case START_FILES, LIST_FILES, SEAL_FILES, FAIL_FILES, STEP_UNSPECIFIED, UNRECOGNIZED ->
+          case STEP_UNSPECIFIED, UNRECOGNIZED ->
               throw ByssusException.invalid("step", "must be set");
         };
-    return changed.stream().map(each -> MapChange.newBuilder().setNamespace(each).build()).toList();
+    Changes changes =
+        Changes.of(
+            changed.stream()
+                .map(each -> MapChange.newBuilder().setNamespace(each).build())
+                .toList());
+    return command.getStep() == ReplaceCommand.Step.START_FILES
+        ? changes.and(FileLoadRules.start(state, command.getName(), nowMs))
+        : changes;
   }
 
   /** The active staging and previous namespaces of the current one. */
@@ -90,6 +102,9 @@ public final class ReplaceRules {
                     .setFirstId(Replacements.firstId(current))
                     .setExpectedId(id(current))
                     .setIncarnation(incarnation()));
+    if (command.getStep() == ReplaceCommand.Step.START_FILES) {
+      staging.getReplacementBuilder().getFilesBuilder().setOperation(state.operations().last() + 1);
+    }
     if (current.hasQuota()) {
       staging.setQuota(current.getQuota());
     }
@@ -113,6 +128,7 @@ public final class ReplaceRules {
                     notFound(
                         "namespace '%s' has no load with id %s; start the load again"
                             .formatted(command.getName(), shownId())));
+    requireStepOfItsPath(staging);
     if (!Replacements.isStaging(staging) && command.getStep() == ReplaceCommand.Step.RENEW) {
       // A loader that resumed would write to the table that is being served.
       throw new ByssusException(
@@ -130,7 +146,14 @@ public final class ReplaceRules {
       next.getReplacementBuilder().setDeleteAtMs(nowMs + command.getKeepMs());
       return List.of(next.build());
     }
-    if (command.getStep() == ReplaceCommand.Step.SEAL) {
+    if (command.getStep() == ReplaceCommand.Step.LIST_FILES) {
+      next.getReplacementBuilder().getFilesBuilder().setManifestSha256(command.getManifestSha256());
+      return Replacements.acceptsParts(staging) ? List.of(next.build()) : List.of();
+    }
+    if (Replacements.acceptsParts(staging)) {
+      throw ByssusException.invalid("wait_only", "must not be set before the parts are committed");
+    }
+    if (command.getStep() != ReplaceCommand.Step.SWITCH) {
       next.getRulesBuilder().setVersion(Replacements.SEALED_VERSION);
       return sealed ? List.of() : List.of(swap.withRole(next, Role.SEALED).build());
     }
@@ -140,13 +163,37 @@ public final class ReplaceRules {
     return switchTo(staging, current);
   }
 
+  /** A commit for the other path would switch to an empty table, or wait for files for ever. */
+  private void requireStepOfItsPath(NamespaceEntry staging) {
+    ReplaceCommand.Step step = command.getStep();
+    boolean fromFiles = Replacements.isFromFiles(staging);
+    if (fromFiles
+        ? step == ReplaceCommand.Step.SEAL
+        : step == ReplaceCommand.Step.LIST_FILES || step == ReplaceCommand.Step.SEAL_FILES) {
+      throw ByssusException.invalid(
+          "staging_id",
+          fromFiles
+              ? "names a load from files; commit it with CommitFileLoad"
+              : "names a load through the log; commit it with CommitLoad");
+    }
+    ByteString manifest = staging.getReplacement().getFiles().getManifestSha256();
+    if (step == ReplaceCommand.Step.LIST_FILES
+        && !manifest.isEmpty()
+        && !manifest.equals(command.getManifestSha256())) {
+      throw ByssusException.invalid(
+          "shards", "differ from the parts that were committed first; start the load again");
+    }
+  }
+
   private void requireCommittable(NamespaceEntry staging, NamespaceEntry current) {
     Replacement load = staging.getReplacement();
     String problem;
-    if (load.getExpectedId() != id(current)) {
+    if (!load.getFiles().getError().isEmpty()) {
+      problem = load.getFiles().getError();
+    } else if (load.getExpectedId() != id(current)) {
       problem = "the namespace was replaced, rolled back or recreated after the load started";
     } else if (load.getIncarnation() != incarnation()) {
-      problem = "the log was replaced after the load started, and may have lost its writes";
+      problem = LOG_REPLACED;
     } else if (!ClusterImage.isActive(staging)) {
       problem =
           ("its staging namespace '%s' was deleted, because the load was aborted, was not renewed"
@@ -162,9 +209,13 @@ public final class ReplaceRules {
   }
 
   private List<NamespaceEntry> abort() {
+    return addressed().filter(Replacements::isOpenLoad).map(swap::deleted).stream().toList();
+  }
+
+  private List<NamespaceEntry> fail() {
     return addressed()
-        .filter(entry -> ClusterImage.isActive(entry) && Replacements.isStaging(entry))
-        .map(swap::deleted)
+        .filter(entry -> Replacements.isOpenLoad(entry) && Replacements.isFromFiles(entry))
+        .map(entry -> swap.deleted(FileLoadRules.failed(entry, command.getError())))
         .stream()
         .toList();
   }

@@ -7,6 +7,7 @@ import com.google.protobuf.Message;
 import io.byssus.proto.access.v1.AccessServiceGrpc;
 import io.byssus.proto.admin.v1.AdminServiceGrpc;
 import io.byssus.proto.admin.v1.BackupServiceGrpc;
+import io.byssus.proto.admin.v1.FileLoadServiceGrpc;
 import io.byssus.proto.admin.v1.MemberServiceGrpc;
 import io.byssus.proto.admin.v1.PoolServiceGrpc;
 import io.byssus.proto.admin.v1.ReplaceServiceGrpc;
@@ -54,6 +55,7 @@ final class RpcTable {
           GroupServiceGrpc.getServiceDescriptor(),
           PoolServiceGrpc.getServiceDescriptor(),
           ReplaceServiceGrpc.getServiceDescriptor(),
+          FileLoadServiceGrpc.getServiceDescriptor(),
           StatusServiceGrpc.getServiceDescriptor(),
           SpaceServiceGrpc.getServiceDescriptor(),
           PurgeServiceGrpc.getServiceDescriptor(),
