@@ -3,12 +3,18 @@ package io.byssus.client;
 import io.byssus.client.admin.NamespaceSwitch;
 import io.byssus.client.internal.RequestChecks;
 import io.byssus.client.internal.admin.NamespaceCodec;
+import io.byssus.client.internal.loads.LoadCalls;
+import io.byssus.model.ErrorCode;
+import io.byssus.proto.admin.v1.FileLoadServiceGrpc;
 import io.byssus.proto.admin.v1.RenewLoadRequest;
 import io.byssus.proto.admin.v1.ReplaceServiceGrpc;
 import io.byssus.proto.admin.v1.RollBackNamespaceRequest;
+import io.byssus.proto.admin.v1.StartFileLoadRequest;
 import io.byssus.proto.admin.v1.StartLoadRequest;
 import io.byssus.proto.admin.v1.SwitchProgress;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * Replaces all records of a namespace atomically, and undoes that. From {@link ByssusClient#loads}.
@@ -16,14 +22,23 @@ import java.time.Duration;
  * of {@link AdminClient} throw.
  *
  * <pre>{@code
- * try (NamespaceLoad load = client.loads().start("prices")) {
- *   StreamedWriter writer = load.writer(WriterOptions.defaults());
- *   writer.put(Key.of("tea"), "3.20");
+ * try (NamespaceLoad load = client.loads().start("prices", LoadOptions.defaults())) {
+ *   load.put(Key.of("tea"), "3.20");
  *   load.commit();
  * }
  * }</pre>
  */
 public final class LoadsClient {
+  /** The leader lists the folder of a load that is resumed. */
+  private static final Duration RESUME_TIMEOUT = Duration.ofMinutes(2);
+
+  private static final Set<ErrorCode> FILES_UNAVAILABLE =
+      Set.of(
+          ErrorCode.NO_STORE,
+          ErrorCode.FORMAT_NOT_RAISED,
+          ErrorCode.NOT_SUPPORTED,
+          ErrorCode.OVERLOADED);
+
   private final ByssusClient client;
   private final Duration deadline;
 
@@ -33,7 +48,7 @@ public final class LoadsClient {
   }
 
   /**
-   * Starts to load a staging namespace beside a namespace. Close the load.
+   * Starts to load a staging namespace beside a namespace, through the log. Close the load.
    *
    * @throws NamespaceNotFoundException if the namespace does not exist
    * @throws RefusedException with the code {@code NAMESPACE_READ_ONLY} if a definition maintains it
@@ -43,11 +58,75 @@ public final class LoadsClient {
     var request = StartLoadRequest.newBuilder().setNamespace(namespace).build();
     var response = client.call(deadline, ReplaceServiceGrpc.getStartLoadMethod(), request);
     return new NamespaceLoad(
-        client, deadline, namespace, response.getStaging(), response.getKeepMs());
+        client, deadline, namespace, response.getStaging(), response.getKeepMs(), Optional.empty());
   }
 
   /**
-   * Continues a load that was {@linkplain NamespaceLoad#suspend suspended}, or whose process ended.
+   * Starts a load on the path that the options select. Add its records with {@link
+   * NamespaceLoad#put}, and close it.
+   *
+   * @throws ByssusClientException as {@link #start(String)} does; with {@link LoadPath#FILES}, also
+   *     with the code {@code NO_STORE}, {@code FORMAT_NOT_RAISED} or {@code NOT_SUPPORTED}
+   */
+  public NamespaceLoad start(String namespace, LoadOptions options) {
+    return startFromFiles(namespace, options).orElseGet(() -> start(namespace));
+  }
+
+  /** As {@link #start(String, LoadOptions)}, but returns empty instead of using the log. */
+  public Optional<NamespaceLoad> startFromFiles(String namespace, LoadOptions options) {
+    RequestChecks.namespaceName(namespace);
+    boolean forced = options.path() == LoadPath.FILES;
+    if (!forced) {
+      return Optional.empty();
+    }
+    try {
+      var request = StartFileLoadRequest.newBuilder().setNamespace(namespace);
+      return Optional.of(fromFiles(request, deadline, options));
+    } catch (ByssusClientException e) {
+      if (forced || !FILES_UNAVAILABLE.contains(e.code())) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Continues a load that {@linkplain NamespaceLoad#usesFiles uses files}. Put all its records
+   * again: if they come in the same order, the parts that are in the store are not uploaded again.
+   *
+   * @throws RefusedException as {@link #resume} does
+   */
+  public NamespaceLoad resumeFiles(String namespace, int stagingId, LoadOptions options) {
+    RequestChecks.namespaceName(namespace);
+    if (stagingId == 0) {
+      throw new IllegalArgumentException("stagingId must not be 0");
+    }
+    var request = StartFileLoadRequest.newBuilder().setNamespace(namespace).setStagingId(stagingId);
+    return fromFiles(request.setListParts(true), RESUME_TIMEOUT, options);
+  }
+
+  private NamespaceLoad fromFiles(
+      StartFileLoadRequest.Builder request, Duration timeout, LoadOptions options) {
+    String namespace = request.getNamespace();
+    var response =
+        client.call(timeout, FileLoadServiceGrpc.getStartFileLoadMethod(), request.build());
+    var files = Optional.of(new FileLoad(calls(options), namespace, response, options));
+    return new NamespaceLoad(
+        client, deadline, namespace, response.getStaging(), response.getKeepMs(), files);
+  }
+
+  /** An uploader for a load from files that another process has started. Close it. */
+  public PartUploader uploader(UploadTarget target, LoadOptions options) {
+    return new PartUploader(calls(options), target, options.spoolDirectory(), Set.of());
+  }
+
+  private LoadCalls calls(LoadOptions options) {
+    return new LoadCalls(client.reads().calls(), client.defaults().requestId(), options.progress());
+  }
+
+  /**
+   * Continues a load through the log that was {@linkplain NamespaceLoad#suspend suspended}, or
+   * whose process ended.
    *
    * @throws RefusedException with the code {@code NAMESPACE_CHANGED} if it has been committed, or
    *     can no longer be
@@ -58,7 +137,7 @@ public final class LoadsClient {
         RenewLoadRequest.newBuilder().setNamespace(namespace).setStagingId(stagingId).build();
     var response = client.call(deadline, ReplaceServiceGrpc.getRenewLoadMethod(), request);
     return new NamespaceLoad(
-        client, deadline, namespace, response.getStaging(), response.getKeepMs());
+        client, deadline, namespace, response.getStaging(), response.getKeepMs(), Optional.empty());
   }
 
   /**

@@ -138,6 +138,11 @@ public final class Attempt<Q, R> {
     running().sendMessage(request);
   }
 
+  /** Ends the requests of an open stream. */
+  public void endRequests() {
+    running().halfClose();
+  }
+
   /** Whether an open stream takes more requests without piling them up. */
   public boolean isReady() {
     return running().isReady();

@@ -56,6 +56,10 @@ public final class LiveCalls {
     return draining && !Calls.isInCallback();
   }
 
+  public boolean isClosed() {
+    return closed;
+  }
+
   /** Aborts every call, and from then on each that begins. */
   public void close() {
     closed = true;

@@ -25,7 +25,7 @@ public record ImportedRecord(
     Optional<Instant> expires,
     boolean unending) {
   /** Version and lifetime of its write. */
-  OperationOptions operation() {
+  public OperationOptions operation() {
     OperationOptions operation = OperationOptions.defaults();
     if (version.isPresent()) {
       operation = operation.withVersion(version.getAsLong());

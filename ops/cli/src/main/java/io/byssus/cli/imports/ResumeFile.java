@@ -28,12 +28,14 @@ public final class ResumeFile {
    * @param cluster the id of the cluster that has the namespace
    * @param namespace the id of the namespace
    * @param replaces whether that is a staging namespace; omitted if false, as by earlier releases
+   * @param files whether it is loaded from files, so that the point does not advance
    */
   public record Content(
       String cluster,
       int namespace,
       ImportPoint point,
-      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean replaces) {}
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean replaces,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean files) {}
 
   /** Where the import of this file stopped; empty where there is no file. */
   public Optional<Content> load() throws IOException {

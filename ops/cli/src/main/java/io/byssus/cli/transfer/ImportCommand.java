@@ -16,6 +16,7 @@ import io.byssus.cli.kv.SessionFile;
 import io.byssus.cli.namespaces.NamespacesCommand;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.Condition;
+import io.byssus.client.LoadOptions;
 import io.byssus.client.NamespaceNotFoundException;
 import io.byssus.client.OperationOptions;
 import io.byssus.client.Session;
@@ -116,7 +117,7 @@ public final class ImportCommand extends Subcommand {
 
   @Override
   public Integer call() throws IOException {
-    replace.validate(spec.commandLine(), rejected != null);
+    replace.validate(spec.commandLine(), rejected != null, ifAbsent);
     try (ImportInput input = source.open(streams)) {
       streams.err().println(source.name() + ": " + input.description());
       if (rejected == null) {
@@ -176,29 +177,46 @@ public final class ImportCommand extends Subcommand {
   private int write(ImportInput input, Optional<RejectedRows> bad, LongSupplier badCount)
       throws IOException, BadRowException {
     Session session = sessionFile.load();
-    Optional<ResumeFile> saved = Optional.ofNullable(resume).map(ResumeFile::new);
     try (ByssusClient client = connection.open()) {
-      ReplaceRun.Loader loader =
-          target -> {
-            var progress = new TransferProgress(streams.err(), System::nanoTime);
-            var run =
-                new ImportRun(client, target, saved, progress, streams.err(), replace.replaces());
-            RecordReader records = input.records(Optional.of(run.rule()), bad);
-            WriterOptions options =
-                WRITES
-                    .withSession(session)
-                    .withWaitForDiskSpace(why -> streams.err().println("waiting: " + why));
-            long count = run.write(records, options, this::terms, source::part);
-            sessionFile.save(session);
-            return replace.objection(records, count, badCount.getAsLong());
-          };
       NamespaceDescription named = describe(client);
-      if (replace.replaces()) {
-        return new ReplaceRun(client, namespace, saved, streams.err()).run(loader);
+      if (!replace.replaces()) {
+        write(client, named, input.records(Optional.of(named.conflictRule()), bad), session);
+        return ExitCodes.OK;
       }
-      loader.load(named);
-      return ExitCodes.OK;
+      LoadOptions options = replace.loadOptions(source.bytes(), ifAbsent, streams.err());
+      return new ReplaceRun(client, namespace, options, resumeFile(), streams.err())
+          .run(
+              load -> {
+                NamespaceDescription staging = load.staging();
+                RecordReader records = input.records(Optional.of(staging.conflictRule()), bad);
+                long count =
+                    load.usesFiles()
+                        ? new FileImportRun(load, source, streams.err())
+                            .upload(records, this::terms)
+                        : write(client, staging, records, session);
+                return replace.objection(records, count, badCount.getAsLong());
+              });
     }
+  }
+
+  /** Writes the records through the log, and returns their number. */
+  private long write(
+      ByssusClient client, NamespaceDescription target, RecordReader records, Session session)
+      throws IOException, BadRowException {
+    var progress = new TransferProgress(streams.err(), System::nanoTime);
+    var run =
+        new ImportRun(client, target, resumeFile(), progress, streams.err(), replace.replaces());
+    WriterOptions options =
+        WRITES
+            .withSession(session)
+            .withWaitForDiskSpace(why -> streams.err().println("waiting: " + why));
+    long count = run.write(records, options, this::terms, source::part);
+    sessionFile.save(session);
+    return count;
+  }
+
+  private Optional<ResumeFile> resumeFile() {
+    return Optional.ofNullable(resume).map(ResumeFile::new);
   }
 
   private NamespaceDescription describe(ByssusClient client) {

@@ -51,7 +51,7 @@ final class ImportRun {
     this.cluster = resume.isPresent() ? client.admin().describeCluster().id() : "";
   }
 
-  ConflictRule rule() {
+  private ConflictRule rule() {
     return namespace.conflictRule();
   }
 
@@ -128,7 +128,7 @@ final class ImportRun {
   }
 
   private ResumeFile.Content content(ImportPoint point) {
-    return new ResumeFile.Content(cluster, namespace.id(), point, replaces);
+    return new ResumeFile.Content(cluster, namespace.id(), point, replaces, false);
   }
 
   private void save(Acknowledgements outcome) throws IOException {

@@ -11,10 +11,12 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.Charset;
+import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
@@ -146,6 +148,26 @@ final class ImportSource {
       in.close();
       throw e;
     }
+  }
+
+  /** The size of the input; empty for a pipe. */
+  OptionalLong bytes() throws IOException {
+    if (path() == null || !Files.isDirectory(path())) {
+      return path() != null && Files.isRegularFile(path())
+          ? OptionalLong.of(Files.size(path()))
+          : OptionalLong.empty();
+    }
+    try (Stream<Path> files = Files.walk(path(), FileVisitOption.FOLLOW_LINKS)) {
+      return OptionalLong.of(files.mapToLong(each -> each.toFile().length()).sum());
+    }
+  }
+
+  /** How much of it was read, from 0 to 1; 0 if its size is unknown. */
+  double fractionRead() {
+    if (input.percentRead().isPresent()) {
+      return input.percentRead().getAsInt() / 100.0;
+    }
+    return size > 0 ? (double) counted.count / size : 0;
   }
 
   /** How much of it was read, for people. */

@@ -2,7 +2,12 @@ package io.byssus.cli.transfer;
 
 import io.byssus.cli.core.TransferProgress;
 import io.byssus.cli.imports.RecordReader;
+import io.byssus.client.LoadOptions;
+import io.byssus.client.LoadPath;
+import java.io.PrintStream;
+import java.nio.file.Path;
 import java.util.Optional;
+import java.util.OptionalLong;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -31,14 +36,56 @@ final class ReplaceOptions {
               + " Default: 0")
   private Long maxRejected;
 
+  @Option(
+      names = "--via",
+      hidden = true,
+      paramLabel = "PATH",
+      description =
+          "With --replace: 'files' uploads sorted files to the cluster's object store, and 'log'"
+              + " writes through Kafka. Default: files if the cluster has a store and the input"
+              + " has at least 64 MiB")
+  private String via;
+
+  @Option(
+      names = "--spool-dir",
+      hidden = true,
+      paramLabel = "DIR",
+      description =
+          "With --replace: where a load from files sorts its records. Needs up to 64 MiB for each"
+              + " shard. Default: the temporary directory")
+  private Path spoolDirectory;
+
+  /**
+   * @param conditional whether the writes have conditions, which only the log can decide
+   */
+  LoadOptions loadOptions(OptionalLong inputBytes, boolean conditional, PrintStream err) {
+    LoadPath path =
+        "files".equals(via)
+            ? LoadPath.FILES
+            : via != null || conditional ? LoadPath.LOG : LoadPath.AUTO;
+    Path directory =
+        spoolDirectory == null ? LoadOptions.defaults().spoolDirectory() : spoolDirectory;
+    return new LoadOptions(path, inputBytes, directory, err::println);
+  }
+
   boolean replaces() {
     return replace;
   }
 
   /**
    * @param skipsRows whether {@code --rejected} is given
+   * @param conditional whether {@code --if-absent} is given
    */
-  void validate(CommandLine command, boolean skipsRows) {
+  void validate(CommandLine command, boolean skipsRows, boolean conditional) {
+    if (!replace && (via != null || spoolDirectory != null)) {
+      throw new ParameterException(command, "--via and --spool-dir require --replace");
+    }
+    if (via != null && !via.equals("files") && !via.equals("log")) {
+      throw new ParameterException(command, "--via must be files or log, got '" + via + "'");
+    }
+    if (conditional && "files".equals(via)) {
+      throw new ParameterException(command, "--if-absent cannot be combined with --via files");
+    }
     if (!replace && (minRecords != null || maxRejected != null)) {
       throw new ParameterException(command, "--min-records and --max-rejected require --replace");
     }

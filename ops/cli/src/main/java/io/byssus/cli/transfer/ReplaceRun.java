@@ -2,9 +2,12 @@ package io.byssus.cli.transfer;
 
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.imports.BadRowException;
+import io.byssus.cli.imports.ImportPoint;
 import io.byssus.cli.imports.ResumeFile;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.ByssusClientException;
+import io.byssus.client.LoadOptions;
+import io.byssus.client.LoadPath;
 import io.byssus.client.NamespaceLoad;
 import io.byssus.client.NamespaceNotFoundException;
 import io.byssus.client.RefusedException;
@@ -23,16 +26,18 @@ import java.util.Optional;
  * staging namespace is deleted unless {@code --resume} can continue the load.
  */
 record ReplaceRun(
-    ByssusClient client, String namespace, Optional<ResumeFile> resume, PrintStream err) {
-  private static final Duration COMMIT_TIMEOUT = Duration.ofMinutes(10);
-
+    ByssusClient client,
+    String namespace,
+    LoadOptions options,
+    Optional<ResumeFile> resume,
+    PrintStream err) {
   /** A switch takes a few heartbeats, which is not worth a message. */
   private static final Duration USUAL_WAIT = Duration.ofSeconds(15);
 
   /** Writes the whole input. */
   interface Loader {
     /** Returns why the input must not replace the namespace; empty if it may. */
-    Optional<String> load(NamespaceDescription staging) throws IOException, BadRowException;
+    Optional<String> load(NamespaceLoad load) throws IOException, BadRowException;
   }
 
   /** Returns the exit code. */
@@ -61,15 +66,23 @@ record ReplaceRun(
     Optional<ResumeFile.Content> saved =
         resume.isPresent() ? resume.get().load() : Optional.empty();
     if (saved.isEmpty()) {
-      return client.loads().start(namespace);
+      return client.loads().start(namespace, options);
     }
     if (!saved.get().replaces()) {
       throw new ByssusException(
           ErrorCode.INVALID_REQUEST,
           "the --resume file belongs to an import without --replace; remove the file");
     }
+    if (options.path() == (saved.get().files() ? LoadPath.LOG : LoadPath.FILES)) {
+      throw new ByssusException(
+          ErrorCode.INVALID_REQUEST,
+          "the --resume file belongs to a load via %s; use the same options, or remove the file"
+              .formatted(saved.get().files() ? "files" : "log"));
+    }
     try {
-      return client.loads().resume(namespace, saved.get().namespace());
+      return saved.get().files()
+          ? resumeFiles(saved.get())
+          : client.loads().resume(namespace, saved.get().namespace());
     } catch (NamespaceNotFoundException | RefusedException e) {
       if (e.code() == ErrorCode.NAMESPACE_NOT_FOUND || e.code() == ErrorCode.NAMESPACE_CHANGED) {
         err.println("the load cannot be resumed; remove the --resume file to start again");
@@ -78,10 +91,29 @@ record ReplaceRun(
     }
   }
 
+  private NamespaceLoad resumeFiles(ResumeFile.Content saved) {
+    if (!saved.cluster().equals(client.admin().describeCluster().id())) {
+      throw new ByssusException(
+          ErrorCode.INVALID_REQUEST,
+          "the --resume file belongs to an import into another cluster; remove the file");
+    }
+    NamespaceLoad load = client.loads().resumeFiles(namespace, saved.namespace(), options);
+    err.println("resuming: the input is read again, and only missing parts are uploaded");
+    return load;
+  }
+
   private Optional<String> write(NamespaceLoad load, Loader loader)
       throws IOException, BadRowException {
     try {
-      return loader.load(load.staging());
+      if (load.usesFiles() && resume.isPresent()) {
+        String cluster = client.admin().describeCluster().id();
+        resume
+            .get()
+            .save(
+                new ResumeFile.Content(
+                    cluster, load.staging().id(), ImportPoint.START, true, true));
+      }
+      return loader.load(load);
     } catch (IOException | BadRowException | RuntimeException e) {
       err.println("namespace " + namespace + " was not replaced");
       if (e instanceof ByssusClientException failure
@@ -97,9 +129,10 @@ record ReplaceRun(
     try {
       long quietUntil = System.nanoTime() + USUAL_WAIT.toNanos();
       return load.commit(
-          COMMIT_TIMEOUT,
           reason -> {
-            if (System.nanoTime() - quietUntil >= 0) {
+            if (load.usesFiles()) {
+              err.println(reason);
+            } else if (System.nanoTime() - quietUntil >= 0) {
               err.println("waiting: " + reason);
             }
           });
