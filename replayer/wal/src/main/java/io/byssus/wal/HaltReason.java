@@ -18,6 +18,8 @@ public enum HaltReason {
   RULES_MISSING,
   /** The log begins after the replica's position, so the replica must install a snapshot. */
   NEEDS_SNAPSHOT,
+  /** The next record is the mark of a load from files. The replica continues once it has them. */
+  LOAD_NOT_BUILT,
   /** The disk or the database failed. */
   STORAGE_FAILED,
   /** A file of the replica is corrupt, truncated or missing, so the replica must be rebuilt. */

@@ -9,6 +9,7 @@ import io.byssus.model.Formats;
 import io.byssus.model.Limits;
 import io.byssus.model.Position;
 import io.byssus.model.WriteBlocks;
+import io.byssus.model.parts.PartRules;
 import io.byssus.proto.log.v1.Condition;
 import io.byssus.proto.log.v1.Lifetime;
 import io.byssus.proto.log.v1.LogRecord;
@@ -71,8 +72,8 @@ public final class LogRecordCodec {
       }
     }
     return switch (record.getBodyCase()) {
-      case BODY_NOT_SET, LOAD_FILES ->
-          new Newer("the record is of a kind that this release does not support");
+      case LOAD_FILES -> checkLoad(record);
+      case BODY_NOT_SET -> new Newer("the record is of a kind that this release does not support");
       case WRITE, BLOCK -> checkWrites(record);
       case NAMESPACE_CONFIG ->
           record.hasNamespaceRules()
@@ -94,6 +95,17 @@ public final class LogRecordCodec {
     LogRecord record = LogRecord.parser().parseFrom(input);
     input.checkLastTagWas(0);
     return record;
+  }
+
+  private static DecodedRecord checkLoad(LogRecord record) {
+    boolean valid =
+        record.hasNamespaceRules()
+            && record.getNamespaceRules().getNamespaceId() == record.getNamespaceId()
+            && record.getNamespaceRules().getChangeRetentionMs() == 0
+            && record.getLoadFiles().getManifestSha256().size() == PartRules.HASH_BYTES;
+    return valid
+        ? new Readable(record)
+        : new Undecodable("a load without a manifest or the rules of a staging namespace");
   }
 
   private static DecodedRecord checkIncarnation(LogRecord record) {
@@ -188,6 +200,7 @@ public final class LogRecordCodec {
         || unknown(record.getNamespaceConfig())
         || unknown(record.getBarrier())
         || unknown(record.getTick())
+        || unknown(record.getLoadFiles())
         || unknown(record.getNamespaceDrop())) {
       return true;
     }

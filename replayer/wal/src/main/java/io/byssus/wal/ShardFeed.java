@@ -201,7 +201,9 @@ final class ShardFeed {
         target.apply(batch.entries());
       }
     } catch (ReplayHaltedException e) {
-      log.error("replay halted: shard={} reason={}", target.shard(), e.reason(), e);
+      if (e.reason() != HaltReason.LOAD_NOT_BUILT) {
+        log.error("replay halted: shard={} reason={}", target.shard(), e.reason(), e);
+      }
       halt(e.reason(), e.getMessage());
     } catch (RuntimeException | Error e) {
       log.error("replay halted: shard={} reason={}", target.shard(), HaltReason.APPLY_FAILED, e);

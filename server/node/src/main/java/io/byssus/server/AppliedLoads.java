@@ -6,24 +6,32 @@ import io.byssus.model.ByssusException;
 import io.byssus.proto.internal.v1.NamespaceEntry;
 import io.byssus.proto.internal.v1.Replacement;
 import io.byssus.storage.Shard;
+import io.byssus.storage.ShardLoads;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * The bulk loads that one replica has applied completely; see {@link Replacements#SEALED_VERSION}.
- * Thread-safe.
+ * The bulk loads of one replica: those that it has applied completely (see {@link
+ * Replacements#SEALED_VERSION}), and those that await their files. Thread-safe.
  */
 final class AppliedLoads {
   private static final int MAX_REPORTED = 100;
 
-  private final Supplier<Shard> shard;
+  /** The replicas of a shard are opened again this far apart, so that the others keep serving. */
+  private static final long REOPEN_SPACING_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final Supplier<Optional<Shard>> shard;
+  private OptionalLong unpartitionedSinceNanos = OptionalLong.empty();
 
   /** A cache, which is copied on each change. A lost update only costs another lookup. */
   private volatile BitSet applied = new BitSet();
 
-  AppliedLoads(Supplier<Shard> shard) {
+  AppliedLoads(Supplier<Optional<Shard>> shard) {
     this.shard = shard;
   }
 
@@ -45,7 +53,8 @@ final class AppliedLoads {
       return true;
     }
     try {
-      if (shard.get().changes().rulesVersion(namespaceId) < Replacements.SEALED_VERSION) {
+      long version = shard.get().map(open -> open.changes().rulesVersion(namespaceId)).orElse(0L);
+      if (version < Replacements.SEALED_VERSION) {
         return false;
       }
     } catch (ByssusException closed) {
@@ -56,5 +65,41 @@ final class AppliedLoads {
     next.set(namespaceId);
     applied = next;
     return true;
+  }
+
+  /** The loads from files; empty if the replica is not open. */
+  Optional<ShardLoads> files() {
+    return shard.get().map(Shard::loads);
+  }
+
+  /** Whether a load from files awaits its mark. */
+  boolean arePending() {
+    return files().filter(loads -> !loads.pending().isEmpty()).isPresent();
+  }
+
+  /** Whether a namespace's load from files awaits its mark. */
+  boolean isPending(int namespaceId) {
+    return files().stream()
+        .flatMap(loads -> loads.pending().stream())
+        .anyMatch(load -> load.id() == namespaceId);
+  }
+
+  /**
+   * Whether the replica must be opened again: to become partitioned for its first load from files,
+   * or to pass a mark whose files are now built.
+   *
+   * @param rank the server's index among those that hold the shard
+   */
+  synchronized boolean needReopening(int rank, boolean halted, long nowNanos) {
+    if (!arePending()) {
+      return false;
+    }
+    ShardLoads loads = files().orElseThrow();
+    if (loads.isPartitioned()) {
+      return loads.awaited().flatMap(loads::builtBytes).isPresent();
+    }
+    long since = unpartitionedSinceNanos.orElse(nowNanos);
+    unpartitionedSinceNanos = OptionalLong.of(since);
+    return !halted && nowNanos - since >= rank * REOPEN_SPACING_NANOS;
   }
 }

@@ -4,7 +4,6 @@ import io.byssus.model.ByssusException;
 import io.byssus.model.ByteCount;
 import io.byssus.proto.admin.v1.DiskUsage;
 import io.byssus.runtime.config.DataSize;
-import io.byssus.storage.Shard;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Optional;
@@ -37,7 +36,7 @@ final class DiskRoom {
     long bytes = 0;
     for (Replica replica : host.replicas()) {
       try {
-        bytes += replica.shardIfOpen().map(Shard::unflushedBytes).orElse(0L);
+        bytes += replica.shardIfOpen().map(shard -> shard.space().unflushedBytes()).orElse(0L);
       } catch (ByssusException e) {
         log.debug("A replica was closed while it was measured: shard={}", replica.shard(), e);
       }

@@ -1,8 +1,10 @@
 package io.byssus.server;
 
 import io.byssus.model.Formats;
+import io.byssus.proto.internal.v1.NamespaceEntry;
 import io.byssus.proto.log.v1.Barrier;
 import io.byssus.proto.log.v1.Digest;
+import io.byssus.proto.log.v1.LoadFiles;
 import io.byssus.proto.log.v1.LogRecord;
 import io.byssus.proto.log.v1.NamespaceConfig;
 import io.byssus.proto.log.v1.NamespaceDrop;
@@ -15,9 +17,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Appends the records that servers write by themselves: barriers, ticks, namespace rules and
- * namespace drops. The answers and failures are those of {@link Wal#append}, which may block for
- * about a second.
+ * Appends the records that servers write by themselves: barriers, ticks, namespace rules, namespace
+ * drops and the files of loads. The answers and failures are those of {@link Wal#append}, which may
+ * block for about a second.
  */
 final class MarkAppender {
   private final Supplier<Wal> log;
@@ -26,6 +28,7 @@ final class MarkAppender {
   private final Counter configs;
   private final Counter drops;
   private final Counter digests;
+  private final Counter loads;
 
   MarkAppender(Supplier<Wal> log, MeterRegistry registry) {
     this.log = log;
@@ -34,6 +37,7 @@ final class MarkAppender {
     this.configs = counter(registry, "namespace-config");
     this.drops = counter(registry, "namespace-drop");
     this.digests = counter(registry, "digest");
+    this.loads = counter(registry, "load-files");
   }
 
   private static Counter counter(MeterRegistry registry, String kind) {
@@ -74,6 +78,20 @@ final class MarkAppender {
             .setRulesVersion(rules.getVersion())
             .setNamespaceRules(rules)
             .setNamespaceConfig(NamespaceConfig.getDefaultInstance()));
+  }
+
+  /** Announces the committed parts of a staging namespace. */
+  CompletableFuture<Long> loadFiles(int shard, NamespaceEntry staging) {
+    NamespaceRules rules = staging.getRules();
+    LogRecord.Builder record =
+        LogRecord.newBuilder()
+            .setNamespaceId(rules.getNamespaceId())
+            .setRulesVersion(rules.getVersion())
+            .setNamespaceRules(rules)
+            .setLoadFiles(
+                LoadFiles.newBuilder()
+                    .setManifestSha256(staging.getReplacement().getFiles().getManifestSha256()));
+    return append(shard, loads, record.setFormatVersion(Formats.neededBy(record.build())));
   }
 
   /** Removes everything of a namespace. */

@@ -3,7 +3,9 @@ package io.byssus.server;
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.clustermap.Replacements;
 import io.byssus.model.ByssusException;
+import io.byssus.proto.internal.v1.Cluster;
 import io.byssus.proto.internal.v1.NamespaceEntry;
+import io.byssus.proto.internal.v1.Replacement;
 import io.byssus.proto.log.v1.NamespaceRules;
 import io.byssus.storage.ChangeReader;
 import java.util.List;
@@ -13,12 +15,14 @@ import java.util.stream.Stream;
 /**
  * Finds the namespaces whose change retention in a shard differs from that in the cluster map.
  * Rules normally reach a shard with the next write, but a change retention must also take effect on
- * a shard that receives none. So must the rules that mark the end of a bulk load.
+ * a shard that receives none. So must the rules that mark the end of a bulk load, and the record
+ * that announces its files.
  */
 final class PendingRules {
   private final ClusterImage map;
   private final List<NamespaceRules> retaining;
   private final List<NamespaceRules> loaded;
+  private final List<NamespaceEntry> building;
 
   PendingRules(ClusterImage map) {
     this.map = map;
@@ -34,6 +38,22 @@ final class PendingRules {
             .map(NamespaceEntry::getRules)
             .filter(rules -> rules.getVersion() >= Replacements.SEALED_VERSION)
             .toList();
+    int incarnation = Math.max(1, map.cluster().map(Cluster::getIncarnation).orElse(0));
+    this.building =
+        map.namespaces().stream()
+            .filter(entry -> !entry.getReplacement().getFiles().getManifestSha256().isEmpty())
+            .filter(entry -> entry.getReplacement().getRole() == Replacement.Role.LOADING)
+            .filter(entry -> entry.getReplacement().getIncarnation() == incarnation)
+            .filter(ClusterImage::isActive)
+            .toList();
+  }
+
+  /** The staging namespaces whose files must be announced in the log of a replica's shard. */
+  List<NamespaceEntry> unannounced(Replica replica) {
+    return building.stream()
+        .filter(entry -> !replica.loads.isPending(entry.getRules().getNamespaceId()))
+        .filter(entry -> !replica.loads.contains(entry.getRules().getNamespaceId()))
+        .toList();
   }
 
   /** The rules to append to the log of a replica's shard. */

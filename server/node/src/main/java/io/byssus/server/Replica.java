@@ -41,7 +41,7 @@ final class Replica implements ReplayTarget {
   private final PositionWaiters offsetWaiters = new PositionWaiters(this::awaited);
   private final ShardReaders readers = new ShardReaders();
   private final DigestPoints digests = new DigestPoints();
-  final AppliedLoads loads = new AppliedLoads(this::open);
+  final AppliedLoads loads = new AppliedLoads(this::shardIfOpen);
   final ReplicaHalt halt = new ReplicaHalt();
   private volatile Shard shard;
   private volatile LogEndTracker logEnd;
@@ -164,7 +164,9 @@ final class Replica implements ReplayTarget {
 
   @Override
   public void halted(HaltReason reason, String message) {
-    if (halt.set(reason, message)) {
+    if (reason == HaltReason.LOAD_NOT_BUILT) {
+      log.info("A replica waits at the end of a load: shard={} reason=\"{}\"", number, message);
+    } else if (halt.set(reason, message)) {
       changed.run();
       log.error("replica halted: shard={} reason={} message=\"{}\"", number, reason, message);
       endWaiting(halt.error(number));
@@ -341,9 +343,9 @@ final class Replica implements ReplayTarget {
           .setAgeMs(logEnd.ageMillis(nanoTime.getAsLong()))
           .setBehindMs(logEnd.behindMillis(nanoTime.getAsLong()))
           .setAnswers(answers.sum())
-          .setRecordsEstimate(open.recordsEstimate())
-          .setUnflushedBytes(open.unflushedBytes())
-          .setDiskBytes(open.diskBytes());
+          .setRecordsEstimate(open.space().recordsEstimate())
+          .setUnflushedBytes(open.space().unflushedBytes())
+          .setDiskBytes(open.space().diskBytes());
     }
     // Readers use a halted replica as a last resort, unless it is being built.
     return report.setBuilding((open != null || halt.isFinal()) && !isWhole()).build();

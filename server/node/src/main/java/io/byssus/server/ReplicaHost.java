@@ -188,6 +188,9 @@ final class ReplicaHost implements AutoCloseable {
       open(assignment, map, true, () -> ShardDirectories.setAside(directory(number)));
     } else if (retries.isDue(held, map)) {
       open(assignment, map, true, () -> rescues.startIfWanted(identity(map, number), map));
+    } else if (held.loads.needReopening(
+        Pools.holders(assignment).indexOf(nodeId), held.halt.isFinal(), System.nanoTime())) {
+      open(assignment, map, false, held.open().loads()::partitionAtNextOpen);
     } else {
       held.epoch(assignment.getEpoch());
       held.halt.noteWithheld(rebuilds.withheld(number));
@@ -195,7 +198,9 @@ final class ReplicaHost implements AutoCloseable {
       installer.ifPresent(
           each -> each.retryIfNeeded(held, identity(map, number), incarnation(map)));
       flushOnceCaughtUp(held);
-      return held.state() == ReplicaState.CAUGHT_UP && flushed.contains(held);
+      return held.state() == ReplicaState.CAUGHT_UP
+          && flushed.contains(held)
+          && !held.loads.arePending();
     }
     return false;
   }

@@ -15,6 +15,8 @@ import io.byssus.runtime.TrafficMeters;
 import io.byssus.runtime.membership.NodeLease;
 import io.byssus.runtime.node.NodeRuntime;
 import io.byssus.runtime.quotas.QuotaGate;
+import io.byssus.server.loads.LoadRoom;
+import io.byssus.server.loads.PartService;
 import io.byssus.server.restore.RestoreHost;
 import io.byssus.snapshots.ObjectStore;
 import io.byssus.snapshots.StoreConfig;
@@ -97,6 +99,7 @@ final class ServerAssembly implements NodeRuntime.Assembly {
                 new ReplicaMetrics(metrics, storage),
                 Optional.of(installer)));
     SpaceLoop space = node.closeAtStop("space", new SpaceLoop(host).start());
+    long storeRate = config.store().map(StoreConfig::bytesPerSecond).orElse(1L);
     SnapshotLoop snapshots =
         node.closeAtStop(
             "snapshots",
@@ -105,7 +108,7 @@ final class ServerAssembly implements NodeRuntime.Assembly {
                 store.map(
                     opened ->
                         new SnapshotUploader(opened, work, storage, damage, Clock.systemUTC())),
-                config.store().map(StoreConfig::bytesPerSecond).orElse(1L)));
+                storeRate));
     RestoreHost restores =
         node.closeAtStop(
             "restores",
@@ -160,6 +163,15 @@ final class ServerAssembly implements NodeRuntime.Assembly {
     DiskRoom room =
         new DiskRoom(disk::measure, () -> DiskRoom.unflushedBytes(host), config.minFreeDisk());
     room.register(metrics);
+    LoadRoom loadRoom = new LoadRoom(room::measure);
+    LoadBuildLoop builds =
+        node.closeAtStop(
+            "load builds",
+            new LoadBuildLoop(
+                    host,
+                    new LoadBuildLoop.Dependencies(
+                        map::current, store, storeRate, work, storage, loadRoom))
+                .start());
     ReplicaFeed feed = node.closeAtStop("replica feed", new ReplicaFeed(host, room::measure));
     node.closeAtStop(
         "gRPC",
@@ -178,6 +190,7 @@ final class ServerAssembly implements NodeRuntime.Assembly {
                             feed,
                             streams)))
                 .service(new ServerSpaceService(data.path(), map::current, host, storage, space))
+                .serviceOnOwnPool(new PartService(map::current, store, work, loadRoom))
                 .onEventLoop(ShardServiceGrpc.getGetMethod())
                 .onEventLoop(ShardServiceGrpc.getGetStreamMethod())
                 .endless(ShardServiceGrpc.getGetStreamMethod())
@@ -198,7 +211,7 @@ final class ServerAssembly implements NodeRuntime.Assembly {
                   .setDisk(room.measure())
                   .putAllStartedRebuilds(host.rebuilds().started())
                   .setReads(TrafficMeters.reads(metrics))
-                  .addAllReplicas(UndroppedNamespaces.reports(map.current(), host))
+                  .addAllReplicas(builds.describe(UndroppedNamespaces.reports(map.current(), host)))
                   .addAllKeptCopies(host.keptCopies().reports(map.current()));
             },
             answer -> {

@@ -111,7 +111,7 @@ final class ServerSpaceService implements BindableService {
   }
 
   /** Unlike {@link Files#walk}, this tolerates files that a compaction deletes meanwhile. */
-  private static long size(File file) {
+  static long size(File file) {
     File[] children = Files.isSymbolicLink(file.toPath()) ? null : file.listFiles();
     return children == null
         ? file.length()

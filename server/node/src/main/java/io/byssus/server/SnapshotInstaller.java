@@ -239,6 +239,7 @@ final class SnapshotInstaller implements AutoCloseable {
           snapshots.stream().filter(each -> isFurther(each, job)).toList();
       if (further.isEmpty()) {
         return needsSnapshot(
+            job,
             "there is no later snapshot; configure a store, start a server that has the shard's"
                 + " data, and run 'byssus backup create'");
       }
@@ -260,10 +261,10 @@ final class SnapshotInstaller implements AutoCloseable {
     } catch (IOException | ByssusException | ReplayHaltedException e) {
       log.info(
           "Found no snapshot to install: shard={} reason={}", job.identity.shard(), e.getMessage());
-      return needsSnapshot(e.getMessage());
+      return needsSnapshot(job, e.getMessage());
     } catch (RuntimeException e) {
       log.error("Failed to prepare a snapshot: shard={}", job.identity.shard(), e);
-      return needsSnapshot(e.toString());
+      return needsSnapshot(job, e.toString());
     }
   }
 
@@ -366,9 +367,13 @@ final class SnapshotInstaller implements AutoCloseable {
     return Optional.of(new Result(install, Optional.empty()));
   }
 
-  private static Optional<Result> needsSnapshot(String why) {
-    return failed(
-        HaltReason.NEEDS_SNAPSHOT, "the log lacks the records that this replica needs, and " + why);
+  private static Optional<Result> needsSnapshot(Job job, String why) {
+    String lack =
+        job.open
+            .flatMap(shard -> shard.loads().awaited())
+            .map(load -> "the parts of load " + load.id() + " are missing or damaged")
+            .orElse("the log lacks the records that this replica needs");
+    return failed(HaltReason.NEEDS_SNAPSHOT, lack + ", and " + why);
   }
 
   private static Optional<Result> failed(HaltReason reason, String message) {

@@ -110,7 +110,7 @@ final class SpaceLoop implements AutoCloseable {
     boolean complete = !host.replicas().isEmpty();
     for (Replica replica : host.replicas()) {
       try {
-        bytes += replica.open().diskBytes();
+        bytes += replica.open().space().diskBytes();
       } catch (ByssusException notOpen) {
         complete = false;
       }

@@ -3,6 +3,7 @@ package io.byssus.server;
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.model.ByssusException;
 import io.byssus.proto.admin.v1.ReplicaState;
+import io.byssus.proto.internal.v1.NamespaceEntry;
 import io.byssus.proto.log.v1.NamespaceRules;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.storage.Shard;
@@ -49,7 +50,11 @@ final class TickLoop implements AutoCloseable {
   private ClusterImage image;
   private PendingRules pendingRules;
 
-  private record Paces(MarkPace tick, MarkPace drop, MarkPace rules) {}
+  private record Paces(MarkPace tick, MarkPace drop, MarkPace rules, MarkPace files) {
+    Paces(RandomGenerator random) {
+      this(new MarkPace(random), new MarkPace(random), new MarkPace(random), new MarkPace(random));
+    }
+  }
 
   /**
    * A loop that has not begun; see {@link #start}.
@@ -108,10 +113,7 @@ final class TickLoop implements AutoCloseable {
   private boolean look(Replica replica) {
     int shard = replica.shard();
     boolean removing = replica.shardIfOpen().map(Shard::hasExpiredRecords).orElse(false);
-    Paces paces =
-        shards.computeIfAbsent(
-            shard,
-            number -> new Paces(new MarkPace(random), new MarkPace(random), new MarkPace(random)));
+    Paces paces = shards.computeIfAbsent(shard, number -> new Paces(random));
     boolean caughtUp = replica.state() == ReplicaState.CAUGHT_UP;
     long now = nanoTime.getAsLong();
     if (paces.tick.isTime(caughtUp ? due(replica) : OptionalLong.empty(), now)) {
@@ -131,7 +133,12 @@ final class TickLoop implements AutoCloseable {
     if (paces.rules.isTime(missing.stream().mapToLong(NamespaceRules::getNamespaceId).min(), now)) {
       missing.forEach(rules -> append("config", shard, () -> marks.config(shard, rules)));
     }
-    return !caughtUp || removing || !undropped.isEmpty() || !missing.isEmpty();
+    List<NamespaceEntry> loads = caughtUp ? pendingRules.unannounced(replica) : List.of();
+    OptionalLong load = loads.stream().mapToLong(entry -> entry.getRules().getNamespaceId()).min();
+    if (paces.files.isTime(load, now)) {
+      loads.forEach(staging -> append("load", shard, () -> marks.loadFiles(shard, staging)));
+    }
+    return !caughtUp || removing || !undropped.isEmpty() || !missing.isEmpty() || !loads.isEmpty();
   }
 
   /** The moment that this server's clock has reached and the shard clock has not, if any. */

@@ -102,6 +102,11 @@ final class ExpiryIndex {
 
   void drop(int namespaceId, ShardBatch batch) {
     batch.deleteNamespace(ShardKeys.EXPIRY, namespaceId);
+    rewind(namespaceId, batch);
+  }
+
+  /** Removes a queue's low mark, below which ingested entries may lie. {@link #load} reads them. */
+  void rewind(int namespaceId, ShardBatch batch) {
     batch.delete(ShardKeys.expiryMark(namespaceId));
     queues.remove(namespaceId);
   }

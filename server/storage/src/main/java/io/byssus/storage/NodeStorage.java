@@ -22,6 +22,8 @@ import org.rocksdb.Options;
 import org.rocksdb.Priority;
 import org.rocksdb.RateLimiter;
 import org.rocksdb.RocksDB;
+import org.rocksdb.SstPartitionerFactory;
+import org.rocksdb.SstPartitionerFixedPrefixFactory;
 import org.rocksdb.TablePropertiesCollectorFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -84,7 +86,10 @@ public final class NodeStorage implements AutoCloseable {
   private final TablePropertiesCollectorFactory deletions =
       TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
           DELETIONS_WINDOW, DELETIONS_TRIGGER, 0);
+  private final SstPartitionerFactory partitioner =
+      new SstPartitionerFixedPrefixFactory(ShardKeys.NAME_AT);
   private final Options options;
+  private final Options partitionedOptions;
   private final Set<ShardStore> stores = ConcurrentHashMap.newKeySet();
 
   /** The stores that {@link ShardSpace#deferFlushes}. */
@@ -161,6 +166,7 @@ public final class NodeStorage implements AutoCloseable {
                     .setDataBlockIndexType(DataBlockIndexType.kDataBlockBinaryAndHash)
                     .setBlockSize(8 * 1024));
     options.setTablePropertiesCollectorFactory(List.of(deletions));
+    this.partitionedOptions = new Options(options).setSstPartitionerFactory(partitioner);
     this.flusher = loop("flusher", LOOK_PERIOD, this::flushWhatIsDue).start();
     this.remover = loop("remover", REMOVAL_PERIOD, this::removeWhatHasEnded);
     if (removing) {
@@ -178,6 +184,11 @@ public final class NodeStorage implements AutoCloseable {
 
   Options options() {
     return options;
+  }
+
+  /** The options of a shard that may cut its files between namespaces; see {@link ShardLoads}. */
+  Options options(boolean partitioned) {
+    return partitioned ? partitionedOptions : options;
   }
 
   /** Rows of records that were read lately. */
@@ -339,6 +350,8 @@ public final class NodeStorage implements AutoCloseable {
       closed = true;
     }
     options.close();
+    partitionedOptions.close();
+    partitioner.close();
     deletions.close();
     bloomFilter.close();
     rateLimiter.close();

@@ -13,7 +13,7 @@ final class OutcomeReader {
    * The outcome under a stamp. A write to a dropped namespace was not applied; nothing is known of
    * one whose accept-until has passed, or that its writer has closed.
    */
-  static WriteOutcome read(ShardStore store, WriterStamp stamp, long clockMillis) {
+  static WriteOutcome read(ShardStore store, WriterKeys keys, WriterStamp stamp, long clockMillis) {
     if (clockMillis > stamp.getAcceptUntilMs()) {
       // What is kept may be gone, and an empty window may be that of another life of the writer.
       return WriteOutcome.getDefaultInstance();
@@ -27,11 +27,11 @@ final class OutcomeReader {
     }
     WriterId writer = WriterId.of(stamp);
     // The outcome first: it is deleted together with the change of the window that closes it.
-    byte[] kept = store.get(ShardKeys.outcome(writer, stamp.getSequence()));
+    byte[] kept = store.get(keys.outcome(writer, stamp.getSequence()));
     if (kept != null && StoredOutcome.acceptUntilMillis(kept) >= clockMillis) {
       return StoredOutcome.decode(kept).outcome();
     }
-    byte[] stored = store.get(ShardKeys.writer(writer));
+    byte[] stored = store.get(keys.window(writer));
     if (stored == null) {
       return WriteOutcome.getDefaultInstance();
     }
@@ -43,8 +43,8 @@ final class OutcomeReader {
   }
 
   /** Unlike a window, a kept outcome distinguishes two writes that have the same sequence. */
-  static boolean isKept(ShardStore store, WriterStamp stamp) {
-    byte[] kept = store.get(ShardKeys.outcome(WriterId.of(stamp), stamp.getSequence()));
+  static boolean isKept(ShardStore store, WriterKeys keys, WriterStamp stamp) {
+    byte[] kept = store.get(keys.outcome(WriterId.of(stamp), stamp.getSequence()));
     return kept != null && StoredOutcome.acceptUntilMillis(kept) == stamp.getAcceptUntilMs();
   }
 

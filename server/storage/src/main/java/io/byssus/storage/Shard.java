@@ -35,6 +35,8 @@ public final class Shard implements AutoCloseable {
   private final ShardApplier applier;
   private final DeadLetters deadLetters;
   private final ShardSpace space;
+  private final ShardLoads loads;
+  private final WriterKeys writerKeys;
 
   private final UseCount uses = new UseCount();
   // Held by whoever changes the shard: a batch is applied, or a little of what has ended is
@@ -54,10 +56,15 @@ public final class Shard implements AutoCloseable {
     this.ceiling = applied.position();
     store.atEnd().load(store.get(ShardKeys.AT_END));
     this.deadLetters = new DeadLetters(store);
-    this.applier = new ShardApplier(store, identity, applied, deadLetters);
+    if (store.ingestion().isPartitioned()) {
+      WriterKeys.pad(store);
+    }
+    this.writerKeys = WriterKeys.of(store);
+    this.applier = new ShardApplier(store, node, identity, applied, deadLetters);
     this.namespaces = applier.namespaces();
     this.space = new ShardSpace(store, uses, node, this::namespaces);
 
+    this.loads = new ShardLoads(store, uses, node, applier.loads());
     store.files().opened(applied);
     node.opened(this, store);
   }
@@ -159,10 +166,11 @@ public final class Shard implements AutoCloseable {
         ceiling = next.position();
         applier.commit();
         space.dropped(namespaces, applier.namespaces());
+        loads.committed();
         namespaces = applier.namespaces();
         applied = next;
         store.files().written(next);
-      } while (halt.isEmpty() && rest.hasNext());
+      } while (halt.isEmpty() && (applier.holdsEntry() || rest.hasNext()));
       if (node.removing()) {
         applier.removeEndedInStep(System.nanoTime() - beginNanos);
       }
@@ -290,6 +298,11 @@ public final class Shard implements AutoCloseable {
     return space;
   }
 
+  /** The shard's loads from files. */
+  public ShardLoads loads() {
+    return loads;
+  }
+
   /** Everything that the shard holds now. */
   public ShardDump dump() {
     return uses.handOver(() -> new ShardDump(store, uses));
@@ -301,12 +314,12 @@ public final class Shard implements AutoCloseable {
    */
   public WriteOutcome outcome(WriterStamp stamp) {
     long clock = clockMillis();
-    return uses.during(() -> OutcomeReader.read(store, stamp, clock));
+    return uses.during(() -> OutcomeReader.read(store, writerKeys, stamp, clock));
   }
 
   /** Whether the {@link #outcome} was kept for exactly this stamp. */
   public boolean keepsOutcome(WriterStamp stamp) {
-    return uses.during(() -> OutcomeReader.isKept(store, stamp));
+    return uses.during(() -> OutcomeReader.isKept(store, writerKeys, stamp));
   }
 
   /** How many undecodable records wait to be copied to the dead-letter topic. */
@@ -332,21 +345,6 @@ public final class Shard implements AutoCloseable {
     return applier.counts();
   }
 
-  /** About how many records the shard holds. */
-  public long recordsEstimate() {
-    return uses.during(store.sizes().keys::get);
-  }
-
-  /** The bytes of the shard's files. */
-  public long diskBytes() {
-    return uses.during(store.sizes().diskBytes::get);
-  }
-
-  /** The bytes that are applied, but not yet in files. */
-  public long unflushedBytes() {
-    return uses.during(store.sizes().unflushedBytes::get);
-  }
-
   /** The checks for damaged files. */
   public ShardIntegrity integrity() {
     return new ShardIntegrity(store, uses);
@@ -365,7 +363,7 @@ public final class Shard implements AutoCloseable {
     uses.require();
     try {
       flush();
-      store.checkpoint(directory);
+      store.files().checkpoint(directory);
     } finally {
       uses.end();
     }

@@ -1,12 +1,10 @@
 package io.byssus.storage;
 
-import io.byssus.model.Formats;
 import io.byssus.model.Position;
 import io.byssus.model.StampTimes;
 import io.byssus.model.WriteBlocks;
 import io.byssus.proto.internal.v1.OutcomeKind;
 import io.byssus.proto.internal.v1.WriteOutcome;
-import io.byssus.proto.log.v1.IncarnationStart;
 import io.byssus.proto.log.v1.LogRecord;
 import io.byssus.proto.log.v1.NamespaceRules;
 import io.byssus.proto.log.v1.Write;
@@ -58,6 +56,14 @@ final class ShardApplier {
   private final RecordTable records;
   private final ChangeTable changes;
   private final WriteApplier writeApplier;
+  private final LoadApplier loads;
+
+  /** The mark of a load. It waits for the commit of the entries before it. */
+  private LogEntry held;
+
+  /** Set while the batch is that of a mark. */
+  private LoadApplier.Commit ingestion;
+
   private int incarnation;
   private long nextOffset;
   private int leaderEpoch;
@@ -73,7 +79,11 @@ final class ShardApplier {
   private long other;
 
   ShardApplier(
-      ShardStore store, ShardIdentity identity, ShardHeader header, DeadLetters deadLetters) {
+      ShardStore store,
+      NodeStorage node,
+      ShardIdentity identity,
+      ShardHeader header,
+      DeadLetters deadLetters) {
     this.store = store;
     this.identity = identity;
     this.deadLetters = deadLetters;
@@ -92,6 +102,7 @@ final class ShardApplier {
     bounds.load(store, nextOffset, batch);
     expiry.load(namespaces.ids(), clockMillis);
     changes.load(namespaces, clockMillis);
+    this.loads = new LoadApplier(store, node, batch, namespaces, bounds, expiry);
   }
 
   /** The header behind the last entry applied, committed or not. */
@@ -101,13 +112,19 @@ final class ShardApplier {
 
   /** Writes everything applied since the last commit, in one piece. */
   void commit() {
-    writers.writeTo(batch, clockMillis);
-    keyed.sweep(clockMillis);
-    deadLetters.trim(batch);
     bounds.writeTo(batch, nextOffset);
-    changes.finishBatch();
     batch.put(ShardKeys.HEADER, header().encode());
-    batch.write();
+    if (ingestion == null) {
+      writers.writeTo(batch, clockMillis);
+      keyed.sweep(clockMillis);
+      deadLetters.trim(batch);
+      changes.finishBatch();
+      batch.write();
+    } else {
+      ingestion.write(header());
+      ingestion = null;
+    }
+    loads.committed();
     expiry.committed(clockMillis);
     changes.committed();
   }
@@ -164,6 +181,15 @@ final class ShardApplier {
     return changes;
   }
 
+  LoadApplier loads() {
+    return loads;
+  }
+
+  /** Whether the next {@link #applyBatch} continues with an entry that the last one has taken. */
+  boolean holdsEntry() {
+    return held != null;
+  }
+
   /** See {@link Shard#nextDueMillis}. */
   OptionalLong nextDueMillis() {
     long due = Math.min(expiry.nextDueMillis().orElse(Long.MAX_VALUE), changes.dueMillis());
@@ -181,37 +207,49 @@ final class ShardApplier {
    * @return why the shard must halt, after the batch is committed
    */
   Optional<ReplayHaltedException> applyBatch(Iterator<LogEntry> entries) {
-    while (entries.hasNext() && batch.encodedBytes() < MAX_BATCH_BYTES) {
-      try {
-        apply(entries.next());
-      } catch (ReplayHaltedException e) {
-        if (e.reason() == HaltReason.STORAGE_FAILED || e.reason() == HaltReason.FILE_DAMAGED) {
-          // A read failed in the middle of an entry: what is in the batch is of no use.
-          throw e;
-        }
-        return Optional.of(e);
+    try {
+      if (held != null) {
+        LogEntry mark = held;
+        held = null;
+        apply(mark, true);
+        return Optional.empty();
       }
+      while (held == null && entries.hasNext() && batch.encodedBytes() < MAX_BATCH_BYTES) {
+        apply(entries.next(), false);
+      }
+      return Optional.empty();
+    } catch (ReplayHaltedException e) {
+      if (e.reason() == HaltReason.STORAGE_FAILED || e.reason() == HaltReason.FILE_DAMAGED) {
+        // A read failed in the middle of an entry: what is in the batch is of no use.
+        throw e;
+      }
+      return Optional.of(e);
     }
-    return Optional.empty();
   }
 
   /**
    * Applies the next entry.
    *
+   * @param alone whether the batch will hold no other entry
    * @throws ReplayHaltedException where the shard must not go on
    */
-  private void apply(LogEntry entry) {
-    checkFollows(entry);
+  private void apply(LogEntry entry, boolean alone) {
+    EntryChecks.checkFollows(entry, nextOffset, leaderEpoch);
     DecodedRecord decoded = LogRecordCodec.decode(entry.bytes());
     if (decoded instanceof DecodedRecord.Newer newer) {
       throw new ReplayHaltedException(
           HaltReason.NEWER_FORMAT, "offset " + entry.offset() + ": " + newer.why());
     }
     if (nextOffset == 0) {
-      checkStartsOurLog(decoded);
+      EntryChecks.checkStartsOurLog(decoded);
     }
     if (decoded instanceof DecodedRecord.Readable readable) {
-      applyRecord(readable.record(), entry);
+      if (!loads.isMark(readable.record())) {
+        applyRecord(readable.record(), entry);
+      } else if (!alone || !applyMark(readable.record())) {
+        held = entry;
+        return;
+      }
     } else if (decoded instanceof DecodedRecord.Undecodable bad) {
       undecodable++;
       deadLetters.keep(entry, bad.why(), batch);
@@ -220,41 +258,31 @@ final class ShardApplier {
     leaderEpoch = Math.max(leaderEpoch, entry.leaderEpoch());
   }
 
-  private void checkFollows(LogEntry entry) {
-    if (entry.offset() != nextOffset) {
-      throw new ReplayHaltedException(
-          HaltReason.LOG_GAP,
-          "the log jumped from offset " + (nextOffset - 1) + " to " + entry.offset());
+  /**
+   * Prepares the ingestion at a mark. The batch becomes a file, which must not span any records, so
+   * the mark does not move the shard clock: that could write changes.
+   *
+   * @return false if the record does more than a mark, and must then be applied as usual
+   */
+  private boolean applyMark(LogRecord record) {
+    NamespaceRules rules = record.getNamespaceRules();
+    ingestion = loads.mark(rules.getNamespaceId());
+    if (!record.hasNamespaceConfig() || rules.getChangeRetentionMs() != 0) {
+      return false;
     }
-    if (entry.leaderEpoch() >= 0 && entry.leaderEpoch() < leaderEpoch) {
-      throw new ReplayHaltedException(
-          HaltReason.EPOCH_CONTRADICTED,
-          "offset "
-              + entry.offset()
-              + " has leader epoch "
-              + entry.leaderEpoch()
-              + ", although an earlier record has the higher epoch "
-              + leaderEpoch);
-    }
-  }
-
-  private void checkStartsOurLog(DecodedRecord first) {
-    if (first instanceof DecodedRecord.Readable readable
-        && readable.record().hasIncarnationStart()) {
-      return;
-    }
-    throw new ReplayHaltedException(
-        HaltReason.LOG_NOT_OURS,
-        "the log does not begin with the record that identifies its cluster");
+    other++;
+    namespaces.install(rules, batch);
+    return true;
   }
 
   private void applyRecord(LogRecord record, LogEntry entry) {
     int count = WriteBlocks.count(record);
     if (count > 0) {
-      checkRulesKnown(record, entry.offset());
+      EntryChecks.checkRulesKnown(record, entry.offset(), namespaces);
     }
     if (record.hasIncarnationStart()) {
-      startIncarnation(record.getIncarnationStart(), record.getFormatVersion());
+      EntryChecks.checkIncarnation(record, identity, incarnation);
+      incarnation = Math.max(incarnation, record.getIncarnationStart().getIncarnation());
     }
     clockMillis =
         Math.max(
@@ -277,6 +305,10 @@ final class ShardApplier {
               entry.offset());
         }
       }
+      case LOAD_FILES -> {
+        other++;
+        loads.announce(record, position, clockMillis);
+      }
       case NAMESPACE_DROP -> drop(record.getNamespaceId());
       case NAMESPACE_CONFIG, INCARNATION_START, BARRIER, TICK, DIGEST -> other++;
       case BODY_NOT_SET -> throw new IllegalStateException("a record without a body");
@@ -293,42 +325,10 @@ final class ShardApplier {
 
   private void drop(int namespaceId) {
     other++;
+    loads.end(namespaceId);
     changes.discard(namespaceId);
     records.drop(namespaceId);
     namespaces.drop(namespaceId, batch);
-  }
-
-  private void checkRulesKnown(LogRecord record, long offset) {
-    boolean brought =
-        record.hasNamespaceRules()
-            && record.getNamespaceRules().getNamespaceId() == record.getNamespaceId();
-    if (!brought
-        && !namespaces.isDropped(record.getNamespaceId())
-        && !namespaces.knows(record.getNamespaceId(), record.getRulesVersion())) {
-      throw new ReplayHaltedException(
-          HaltReason.RULES_MISSING,
-          "the write at offset "
-              + offset
-              + " needs version "
-              + record.getRulesVersion()
-              + " of the settings of namespace "
-              + record.getNamespaceId()
-              + ", but no earlier record in the log contains those settings");
-    }
-  }
-
-  private void startIncarnation(IncarnationStart start, int format) {
-    if (!start.getClusterId().equals(identity.clusterId())) {
-      throw new ReplayHaltedException(
-          HaltReason.LOG_NOT_OURS,
-          "the log belongs to cluster " + start.getClusterId() + ", not " + identity.clusterId());
-    }
-    boolean fromOrigin = format >= Formats.SNAPSHOTS && start.getIncarnation() > 1;
-    if (fromOrigin && incarnation != start.getIncarnation()) {
-      throw new ReplayHaltedException(
-          HaltReason.NEEDS_SNAPSHOT, "the log continues from a snapshot that this replica lacks");
-    }
-    incarnation = Math.max(incarnation, start.getIncarnation());
   }
 
   private void applyWrite(int namespaceId, WriterStamp stamp, Write write, long offset) {

@@ -1,12 +1,15 @@
 package io.byssus.storage;
 
 import io.byssus.storage.rowcache.CachedRows;
+import io.byssus.storage.sort.TableWriter;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.rocksdb.WriteBatch;
 
 /**
@@ -129,6 +132,18 @@ final class ShardBatch implements RecordRows.Rows {
     }
     batch.clear();
     pending.clear();
+  }
+
+  /** Moves the changes into a file instead of writing them. There may be only puts and deletes. */
+  void drainTo(TableWriter file) throws IOException {
+    Map<byte[], byte[]> last = new TreeMap<>(Arrays::compareUnsigned);
+    changes.forEach(change -> last.put(change.key(), change.value()));
+    for (Map.Entry<byte[], byte[]> row : last.entrySet()) {
+      file.write(row.getKey(), row.getValue() == DELETED ? null : row.getValue());
+    }
+    changes.clear();
+    pending.clear();
+    readable = 0;
   }
 
   /**

@@ -98,6 +98,8 @@ public record ShardCopy(
         batch.put(
             ShardKeys.HEADER, new ShardHeader(incarnation, 0, -1, header.clockMillis()).encode());
         VersionBounds.moveToStart(store, header.nextOffset(), batch);
+        // No load survives a new log, and a restored cluster does not have its parts.
+        LoadApplier.stored(store).forEach(load -> batch.delete(ShardKeys.load(load.id())));
       }
       batch.write();
       store.flush();

@@ -7,13 +7,14 @@ import io.byssus.proto.internal.v1.OutcomeKind;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
 
 /**
  * One number for all logical state of a shard at a position: records with their versions and
- * expiries, tombstones, live writers, live outcomes, namespace rules, dropped namespaces, retained
- * changes, shard clock and incarnation. Equal on equal replicas. What has ended by the shard clock
- * is left out wherever its bytes still are, and so are dead letters and the broker's leader epochs,
- * which are no part of the state.
+ * expiries, tombstones, live writers, live outcomes, namespace rules, dropped namespaces, pending
+ * loads, retained changes, shard clock and incarnation. Equal on equal replicas. What has ended by
+ * the shard clock is left out wherever its bytes still are, and so are dead letters and the
+ * broker's leader epochs, which are no part of the state.
  *
  * <p>A replica that a {@link ShardRescue} has made differ for a time returns no digest.
  *
@@ -44,13 +45,17 @@ final class ShardDigest {
     digest.addAll(store, view, ShardKeys.RULES_PREFIX, value -> true);
     digest.addAll(store, view, ShardKeys.DROPPED_PREFIX, value -> true);
     Live liveOutcome = value -> isLive(StoredOutcome.decode(value), clockMillis);
-    digest.addAll(store, view, ShardKeys.OUTCOMES_PREFIX, liveOutcome);
+    digest.addAll(store, view, ShardKeys.LOADS_PREFIX, value -> true);
+    WriterKeys layout = WriterKeys.of(view);
+    UnaryOperator<byte[]> plain = key -> layout.convert(key, WriterKeys.PLAIN);
+    digest.addAll(store, view, ShardKeys.OUTCOMES_PREFIX, liveOutcome, plain);
     digest.addAll(store, view, ShardKeys.KEYED_PREFIX, liveOutcome);
     digest.addAll(
         store,
         view,
         ShardKeys.WRITERS_PREFIX,
-        value -> !WriterWindow.decode(value).endedBy(clockMillis));
+        value -> !WriterWindow.decode(value).endedBy(clockMillis),
+        plain);
     digest.addAll(store, view, ShardKeys.WINDOWS_PREFIX, value -> true);
     digest.addAll(store, view, ShardKeys.CHANGES_PREFIX, value -> true);
     try (StateCursor records = new StateCursor(store, view, clockMillis)) {
@@ -97,11 +102,20 @@ final class ShardDigest {
   }
 
   private void addAll(ShardStore store, ShardStore.View view, byte[] prefix, Live live) {
+    addAll(store, view, prefix, live, UnaryOperator.identity());
+  }
+
+  private void addAll(
+      ShardStore store,
+      ShardStore.View view,
+      byte[] prefix,
+      Live live,
+      UnaryOperator<byte[]> asKey) {
     try (ShardStore.Cursor cursor = store.cursor(prefix, ShardKeys.endOf(prefix), view)) {
       for (; cursor.isValid(); cursor.next()) {
         byte[] value = cursor.value();
         if (live.test(value)) {
-          add(cursor.key());
+          add(asKey.apply(cursor.key()));
           add(value);
         }
       }

@@ -49,7 +49,7 @@ public record ShardIdentity(String clusterId, String kafkaClusterId, String topi
     }
     // The cluster was initialised again before anything was written to it.
     store.close();
-    ShardStore.remove(directory);
+    StoreFiles.remove(directory);
     return open(directory, node, false);
   }
 

@@ -18,11 +18,13 @@ import java.util.stream.Stream;
  * 00 'h'                                  the header: incarnation, next offset, leader epoch, shard clock
  * 00 'i'                                  the identity: which log the data came from
  * 00 'k' period(8) writer(16)             the outcome of a write with an idempotency key; see KeyedOutcomes
+ * 00 'l' namespace(4)                     a load from files that awaits its mark; see PendingLoad
  * 00 'n' namespace(4)                     a namespace's rules
- * 00 'o' writer(16) sequence(8)           a write's outcome
+ * 00 'o' [padding] writer(16) sequence(8) a write's outcome
+ * 00 'p'                                  present if keys have the padding 00 00 00; see WriterKeys
  * 00 'u'                                  the next offset at which the version bounds are valid
  * 00 'v' namespace(4)                     a namespace's version bound; see VersionBounds
- * 00 'w' writer(16)                       a writer's window
+ * 00 'w' [padding] writer(16)             a writer's window
  * 00 'x' namespace(4)                     a namespace that was emptied before its drop; see ShardRescue
  * 10 namespace(4) name                    a record as it is now
  * 11 namespace(4) name version(8)         the value of an older version of a record
@@ -51,6 +53,8 @@ public final class ShardKeys {
   static final byte[] AT_END = {META, 'a'};
   static final byte[] HEADER = {META, 'h'};
   static final byte[] IDENTITY = {META, 'i'};
+  static final byte[] PADDED = {META, 'p'};
+  static final byte[] LOADS_PREFIX = {META, 'l'};
   static final byte[] DROPPED_PREFIX = {META, 'd'};
   static final byte[] DISCARDED_PREFIX = {META, 'x'};
   static final byte[] KEYED_PREFIX = {META, 'k'};
@@ -65,7 +69,9 @@ public final class ShardKeys {
   static final byte[] PAST_PREFIX = {PAST};
   static final byte[] DEAD_LETTERS_PREFIX = {DEAD_LETTERS};
 
-  private static final int NAME_AT = 5;
+  /** The length of a space and a namespace id. */
+  static final int NAME_AT = 5;
+
   private static final int DUE_AT = 5;
   private static final int INDEXED_NAME_AT = DUE_AT + Long.BYTES;
   private static final byte ESCAPED_ZERO = (byte) 0xFF;
@@ -86,6 +92,10 @@ public final class ShardKeys {
 
   static byte[] rules(int namespaceId) {
     return ByteBuffer.allocate(6).put(RULES_PREFIX).putInt(namespaceId).array();
+  }
+
+  static byte[] load(int namespaceId) {
+    return ByteBuffer.allocate(6).put(LOADS_PREFIX).putInt(namespaceId).array();
   }
 
   static byte[] bounds(int namespaceId) {
@@ -112,23 +122,6 @@ public final class ShardKeys {
 
   static int indexOfChange(byte[] changeKey) {
     return ByteBuffer.wrap(changeKey).getInt(13);
-  }
-
-  static byte[] writer(WriterId writer) {
-    return ByteBuffer.allocate(18)
-        .put(WRITERS_PREFIX)
-        .putLong(writer.high())
-        .putLong(writer.low())
-        .array();
-  }
-
-  static byte[] outcome(WriterId writer, long sequence) {
-    return ByteBuffer.allocate(26)
-        .put(OUTCOMES_PREFIX)
-        .putLong(writer.high())
-        .putLong(writer.low())
-        .putLong(sequence)
-        .array();
   }
 
   /** The start of a period's keyed outcomes. */

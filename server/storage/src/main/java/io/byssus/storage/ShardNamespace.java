@@ -73,6 +73,15 @@ record ShardNamespace(NamespaceRules rules, boolean plain) {
     return later(endMillis, retention == 0 ? DEFAULT_RETENTION_MILLIS : retention);
   }
 
+  /** The entry of a put under VERSION that is applied now. */
+  VersionEntry versionedPut(long version, long expires, ByteString value, long clockMillis) {
+    long until = expires == 0 ? 0 : rememberedUntilMillis(Math.max(expires, clockMillis));
+    VersionEntry put = VersionEntry.put(version, expires, until, value);
+    // What has expired before it comes is decided as what it has become: else the order would
+    // matter in which it and another put of its version come.
+    return put.isDueBy(clockMillis) ? put.expired() : put;
+  }
+
   /** The sum of a moment and an unsigned span; the end of time where there is no such moment. */
   static long later(long millis, long span) {
     return span < 0 || millis > Long.MAX_VALUE - span ? Long.MAX_VALUE : millis + span;

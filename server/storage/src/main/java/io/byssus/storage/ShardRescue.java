@@ -5,8 +5,10 @@ import io.byssus.storage.SpaceReclaimer.Key;
 import io.byssus.storage.SpaceReclaimer.Kind;
 import io.byssus.wal.HaltReason;
 import io.byssus.wal.ReplayHaltedException;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -73,7 +75,9 @@ public final class ShardRescue {
 
   private void run(CompactRangeOptions compaction) {
     try (Options options =
-            new Options(node.options()).setCreateIfMissing(false).setDisableAutoCompactions(true);
+            new Options(node.options(new BuiltLoads(directory).exists()))
+                .setCreateIfMissing(false)
+                .setDisableAutoCompactions(true);
         ShardStore store = new ShardStore(directory, node, options)) {
       if (!Arrays.equals(identity.encode(), store.get(ShardKeys.IDENTITY))) {
         throw new ReplayHaltedException(
@@ -105,5 +109,17 @@ public final class ShardRescue {
     batch.write();
     store.flush();
     discarded = true;
+    deleteBuiltLoads(store);
+  }
+
+  private void deleteBuiltLoads(ShardStore store) {
+    List<PendingLoad> kept =
+        LoadApplier.stored(store).stream().filter(load -> !doomed.contains(load.id())).toList();
+    try {
+      store.ingestion().built().retain(() -> kept);
+    } catch (IOException e) {
+      throw new ReplayHaltedException(
+          HaltReason.STORAGE_FAILED, "the files of loads cannot be deleted: " + e, e);
+    }
   }
 }

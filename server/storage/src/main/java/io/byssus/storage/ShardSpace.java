@@ -47,6 +47,21 @@ public final class ShardSpace {
     onFailure = action;
   }
 
+  /** About how many records the shard holds. */
+  public long recordsEstimate() {
+    return uses.during(store.sizes().keys::get);
+  }
+
+  /** The bytes of the shard's files. */
+  public long diskBytes() {
+    return uses.during(store.sizes().diskBytes::get);
+  }
+
+  /** The bytes that are applied, but not yet in files. */
+  public long unflushedBytes() {
+    return uses.during(store.sizes().unflushedBytes::get);
+  }
+
   /** About how much of a namespace the shard holds. */
   public SizeEstimate namespaceSize(int namespaceId) {
     return uses.during(() -> SizeEstimate.ofNamespace(store, namespaceId));
@@ -135,7 +150,7 @@ public final class ShardSpace {
     uses.require();
     try {
       // One would take the little free space. The requested compaction enables them again.
-      store.compactor().disableAutoCompactions(true);
+      store.compactor().hold(StoreCompactor.Hold.SPACE, true);
       store.compactor().resizeMemtable(node.config().memtableBytes());
       node.deferring().add(store);
     } finally {

@@ -2,17 +2,12 @@ package io.byssus.storage;
 
 import io.byssus.runtime.FaultPoint;
 import io.byssus.storage.rowcache.CachedRows;
-import io.byssus.wal.HaltReason;
-import io.byssus.wal.ReplayHaltedException;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
-import org.rocksdb.Checkpoint;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.Holder;
 import org.rocksdb.Options;
@@ -42,6 +37,8 @@ final class ShardStore implements RecordRows.Rows, AutoCloseable {
   private final StallGuard stalls;
   private final StoreDamage damage;
   private final StoreFiles files;
+  private final StoreCompactor compactor;
+  private final StoreIngestion ingestion;
   private final AtomicLong removedSinceFlush = new AtomicLong();
   private final AtEndMoment atEnd = new AtEndMoment();
   private volatile RocksDBException flushFailure;
@@ -54,7 +51,7 @@ final class ShardStore implements RecordRows.Rows, AutoCloseable {
   private volatile long lastWriteNanos = lastFlushNanos;
 
   ShardStore(Path directory, NodeStorage node) {
-    this(directory, node, node.options());
+    this(directory, node, node.options(new BuiltLoads(directory).exists()));
   }
 
   ShardStore(Path directory, NodeStorage node, Options options) {
@@ -69,6 +66,8 @@ final class ShardStore implements RecordRows.Rows, AutoCloseable {
     }
     this.sizes = new StoreSizes(db, damage);
     this.files = new StoreFiles(directory, damage, db);
+    this.compactor = new StoreCompactor(db, this);
+    this.ingestion = new StoreIngestion(db, this, node, new BuiltLoads(directory));
   }
 
   StoreDamage damage() {
@@ -82,19 +81,6 @@ final class ShardStore implements RecordRows.Rows, AutoCloseable {
   /** When the shard was last at the log's end. */
   AtEndMoment atEnd() {
     return atEnd;
-  }
-
-  /** Removes the database that a directory holds; it must be closed. */
-  static void remove(Path directory) {
-    try (Options options = new Options()) {
-      Files.deleteIfExists(directory.resolve(FlushMark.FILE));
-      RocksDB.destroyDB(directory.toString(), options);
-    } catch (IOException | RocksDBException e) {
-      throw new ReplayHaltedException(
-          HaltReason.STORAGE_FAILED,
-          "the database in " + directory + " cannot be removed: " + e.getMessage(),
-          e);
-    }
   }
 
   /**
@@ -211,26 +197,17 @@ final class ShardStore implements RecordRows.Rows, AutoCloseable {
     }
   }
 
-  /** Creates a directory with hard links to the files of the present state. */
-  void checkpoint(Path directory) throws IOException {
-    files.checkPresent();
-    try (Checkpoint checkpoint = Checkpoint.create(db)) {
-      checkpoint.createCheckpoint(directory.toString());
-    } catch (RocksDBException e) {
-      if (damage.isDamage(e)) {
-        throw damage.failed("create a checkpoint", e);
-      }
-      throw new IOException("the replica's checkpoint failed: " + e.getMessage(), e);
-    }
-  }
-
   /** Whether a flush has failed or a file is damaged. The store then refuses writes. */
   boolean hasFailed() {
     return flushFailure != null || damage.cause().isPresent();
   }
 
   StoreCompactor compactor() {
-    return new StoreCompactor(db, this);
+    return compactor;
+  }
+
+  StoreIngestion ingestion() {
+    return ingestion;
   }
 
   long lastFlushNanos() {

@@ -24,8 +24,12 @@ final class SpaceReclaimer implements AutoCloseable {
   enum Kind {
     /** Frees a replica that has halted. */
     RESCUE,
+    /** Deletes the files that were built for loads which have ended. */
+    BUILT_FILES,
     /** Removes the rows of a dropped namespace. */
     REMOVAL,
+    /** Splits the files that span the namespace of a load. */
+    SPLIT,
     /** A compaction that an operator has requested. */
     COMPACTION,
     /** A compaction of a namespace above its byte quota. These take at most a tenth of the time. */

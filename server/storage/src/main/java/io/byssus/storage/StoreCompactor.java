@@ -3,7 +3,9 @@ package io.byssus.storage;
 import io.byssus.wal.ReplayHaltedException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactionOptions;
@@ -25,6 +27,13 @@ final class StoreCompactor {
 
   private final RocksDB db;
   private final ShardStore store;
+  private final Set<Hold> holds = EnumSet.noneOf(Hold.class);
+
+  /** Why automatic compactions are off. */
+  enum Hold {
+    SPACE,
+    INGESTION
+  }
 
   StoreCompactor(RocksDB db, ShardStore store) {
     this.db = db;
@@ -45,15 +54,21 @@ final class StoreCompactor {
   /** Runs work during which RocksDB starts no compaction of its own. */
   void exclusively(Runnable work) {
     try {
-      disableAutoCompactions(true);
+      hold(Hold.SPACE, true);
       work.run();
     } finally {
-      disableAutoCompactions(false);
+      hold(Hold.SPACE, false);
     }
   }
 
-  void disableAutoCompactions(boolean disabled) {
-    set(MutableColumnFamilyOptions.builder().setDisableAutoCompactions(disabled).build());
+  /** RocksDB starts no compaction of its own while any hold is set. */
+  synchronized void hold(Hold hold, boolean held) {
+    if (held) {
+      holds.add(hold);
+    } else {
+      holds.remove(hold);
+    }
+    set(MutableColumnFamilyOptions.builder().setDisableAutoCompactions(!holds.isEmpty()).build());
   }
 
   /** A memtable keeps its size, so this rewrites a row and flushes to get a new one. */
@@ -68,7 +83,7 @@ final class StoreCompactor {
     flush();
   }
 
-  private void set(MutableColumnFamilyOptions options) {
+  void set(MutableColumnFamilyOptions options) {
     try {
       db.setOptions(options);
     } catch (RocksDBException e) {
@@ -163,7 +178,7 @@ final class StoreCompactor {
         .toList();
   }
 
-  private void compactRange(byte[] from, byte[] to, CompactRangeOptions options) {
+  void compactRange(byte[] from, byte[] to, CompactRangeOptions options) {
     try {
       db.compactRange(db.getDefaultColumnFamily(), from, to, options);
       store.sizes().changed();

@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 import java.util.zip.CRC32C;
+import org.rocksdb.Checkpoint;
+import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
@@ -115,7 +117,33 @@ final class StoreFiles {
         HaltReason.STORAGE_FAILED, "the files in " + directory + " cannot be read: " + e, e);
   }
 
-  /** Marks the MANIFEST that RocksDB has started while opening. */
+  /** Removes the database that a directory holds; it must be closed. */
+  static void remove(Path directory) {
+    try (Options options = new Options()) {
+      Files.deleteIfExists(directory.resolve(FlushMark.FILE));
+      RocksDB.destroyDB(directory.toString(), options);
+    } catch (IOException | RocksDBException e) {
+      throw new ReplayHaltedException(
+          HaltReason.STORAGE_FAILED,
+          "the database in " + directory + " cannot be removed: " + e.getMessage(),
+          e);
+    }
+  }
+
+  /** Creates a directory with hard links to the files of the present state. */
+  void checkpoint(Path directory) throws IOException {
+    checkPresent();
+    try (Checkpoint checkpoint = Checkpoint.create(db)) {
+      checkpoint.createCheckpoint(directory.toString());
+    } catch (RocksDBException e) {
+      if (damage.isDamage(e)) {
+        throw damage.failed("create a checkpoint", e);
+      }
+      throw new IOException("the replica's checkpoint failed: " + e.getMessage(), e);
+    }
+  }
+
+  /** Marks the MANIFEST after an opening or an ingestion, which leave a header durable. */
   void opened(ShardHeader stored) {
     written(stored);
     flushed(stored);

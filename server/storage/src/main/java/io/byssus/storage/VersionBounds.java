@@ -69,6 +69,13 @@ final class VersionBounds {
       markChanged();
     }
 
+    /** Records a version that files may hold for any partition key. */
+    void raiseAll(long version) {
+      groups = null;
+      highest = maxUnsigned(highest, version);
+      markChanged();
+    }
+
     private void markChanged() {
       if (stored) {
         stored = false;

@@ -2,7 +2,6 @@ package io.byssus.storage;
 
 import io.byssus.proto.internal.v1.WriteOutcome;
 import io.byssus.proto.log.v1.WriterStamp;
-import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -23,6 +22,7 @@ final class WriterTable {
 
   private final Map<WriterId, Entry> entries = new HashMap<>();
   private final Set<WriterId> changed = new HashSet<>();
+  private WriterKeys keys = WriterKeys.PLAIN;
   private long sweptAtMillis;
 
   /** A writer's window, and which of its outcomes are kept. */
@@ -37,22 +37,18 @@ final class WriterTable {
 
   /** Reads what a shard holds. */
   void load(ShardStore store) {
+    keys = WriterKeys.of(store);
     store.forEach(
         ShardKeys.WRITERS_PREFIX,
-        (key, value) -> entries.put(writerOf(key), new Entry(WriterWindow.decode(value))));
+        (key, value) -> entries.put(keys.writerOf(key), new Entry(WriterWindow.decode(value))));
     store.forEach(
         ShardKeys.OUTCOMES_PREFIX,
         (key, value) -> {
-          Entry entry = entries.get(writerOf(key));
+          Entry entry = entries.get(keys.writerOf(key));
           if (entry != null) {
-            entry.outcomes.add(ByteBuffer.wrap(key).getLong(18));
+            entry.outcomes.add(keys.sequenceOf(key));
           }
         });
-  }
-
-  private static WriterId writerOf(byte[] key) {
-    ByteBuffer buffer = ByteBuffer.wrap(key);
-    return new WriterId(buffer.getLong(2), buffer.getLong(10));
   }
 
   /** Takes note of a stamp that is not too late, and tells what to do with its write. */
@@ -88,7 +84,7 @@ final class WriterTable {
     WriterId writer = WriterId.of(stamp);
     entries.get(writer).outcomes.add(stamp.getSequence());
     batch.put(
-        ShardKeys.outcome(writer, stamp.getSequence()),
+        keys.outcome(writer, stamp.getSequence()),
         new StoredOutcome(outcome, stamp.getAcceptUntilMs()).encode());
   }
 
@@ -99,9 +95,9 @@ final class WriterTable {
   void writeTo(ShardBatch batch, long clockMillis) {
     for (WriterId writer : changed) {
       Entry entry = entries.get(writer);
-      batch.put(ShardKeys.writer(writer), entry.window.encode());
+      batch.put(keys.window(writer), entry.window.encode());
       while (!entry.outcomes.isEmpty() && entry.outcomes.first() < entry.window.floor()) {
-        batch.delete(ShardKeys.outcome(writer, entry.outcomes.pollFirst()));
+        batch.delete(keys.outcome(writer, entry.outcomes.pollFirst()));
       }
     }
     changed.clear();
@@ -117,9 +113,9 @@ final class WriterTable {
     while (all.hasNext() && removed < SWEEP_AT_MOST) {
       Map.Entry<WriterId, Entry> next = all.next();
       if (next.getValue().window.endedBy(clockMillis)) {
-        batch.delete(ShardKeys.writer(next.getKey()));
+        batch.delete(keys.window(next.getKey()));
         for (long sequence : next.getValue().outcomes) {
-          batch.delete(ShardKeys.outcome(next.getKey(), sequence));
+          batch.delete(keys.outcome(next.getKey(), sequence));
         }
         all.remove();
         removed++;

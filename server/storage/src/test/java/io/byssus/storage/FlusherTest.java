@@ -55,7 +55,7 @@ final class FlusherTest {
   }
 
   private static long diskBytes(List<Shard> shards) {
-    return shards.stream().mapToLong(Shard::diskBytes).sum();
+    return shards.stream().mapToLong(shard -> shard.space().diskBytes()).sum();
   }
 
   private static void write(TestShard shard, int bytes) {

@@ -32,9 +32,17 @@ class LayoutTest {
     assertEquals("0068", hex(ShardKeys.HEADER));
     assertEquals("0069", hex(ShardKeys.IDENTITY));
     assertEquals("006e00000007", hex(ShardKeys.rules(7)));
-    assertEquals("007701020304050607081112131415161718", hex(ShardKeys.writer(writer)));
+    assertEquals("007701020304050607081112131415161718", hex(WriterKeys.PLAIN.window(writer)));
     assertEquals(
-        "006f010203040506070811121314151617180000000000000009", hex(ShardKeys.outcome(writer, 9)));
+        "007700000001020304050607081112131415161718", hex(WriterKeys.PADDED.window(writer)));
+    assertEquals(
+        "006f000000010203040506070811121314151617180000000000000009",
+        hex(WriterKeys.PADDED.outcome(writer, 9)));
+    assertEquals("0070", hex(ShardKeys.PADDED));
+    assertEquals("006c00000007", hex(ShardKeys.load(7)));
+    assertEquals(
+        "006f010203040506070811121314151617180000000000000009",
+        hex(WriterKeys.PLAIN.outcome(writer, 9)));
     assertEquals("300000000000000102", hex(ShardKeys.deadLetter(258)));
     assertEquals("006400000007", hex(ShardKeys.dropped(7)));
     assertEquals("006500000007", hex(ShardKeys.expiryMark(7)));

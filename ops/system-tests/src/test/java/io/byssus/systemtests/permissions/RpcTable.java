@@ -20,6 +20,7 @@ import io.byssus.proto.internal.v1.ControlPlaneServiceGrpc;
 import io.byssus.proto.internal.v1.DefinitionStoreServiceGrpc;
 import io.byssus.proto.internal.v1.GroupServiceGrpc;
 import io.byssus.proto.internal.v1.OperationStoreServiceGrpc;
+import io.byssus.proto.internal.v1.PartServiceGrpc;
 import io.byssus.proto.internal.v1.PolicyServiceGrpc;
 import io.byssus.proto.internal.v1.PurgeServiceGrpc;
 import io.byssus.proto.internal.v1.ReplayerServiceGrpc;
@@ -60,6 +61,7 @@ final class RpcTable {
           SpaceServiceGrpc.getServiceDescriptor(),
           PurgeServiceGrpc.getServiceDescriptor(),
           ServerSpaceServiceGrpc.getServiceDescriptor(),
+          PartServiceGrpc.getServiceDescriptor(),
           TailServiceGrpc.getServiceDescriptor(),
           AccessServiceGrpc.getServiceDescriptor(),
           DefinitionServiceGrpc.getServiceDescriptor(),

@@ -17,15 +17,19 @@ import io.byssus.proto.operations.v1.OperationProgress;
 import io.byssus.runtime.Await;
 import io.byssus.runtime.DataDirectory;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.server.loads.LoadBuild;
 import io.byssus.snapshots.BackupStore;
 import io.byssus.snapshots.BackupUrl;
 import io.byssus.snapshots.DamagedObjectException;
+import io.byssus.snapshots.LoadStore;
 import io.byssus.snapshots.ObjectStore;
 import io.byssus.snapshots.Progress;
 import io.byssus.snapshots.RetryingStore;
 import io.byssus.snapshots.SnapshotStore;
 import io.byssus.snapshots.StoreConfig;
+import io.byssus.storage.InvalidLoadException;
 import io.byssus.storage.NodeStorage;
+import io.byssus.storage.PendingLoad;
 import io.byssus.storage.Shard;
 import io.byssus.storage.ShardCopy;
 import io.byssus.storage.ShardIdentity;
@@ -71,6 +75,13 @@ final class NamespaceRestore {
           ErrorCode.OVERLOADED,
           ErrorCode.SHUTTING_DOWN,
           ErrorCode.NOT_FOUND_IN_CLUSTER);
+
+  private static final Progress UNTIL_CANCELLED =
+      bytes -> {
+        if (Thread.currentThread().isInterrupted()) {
+          throw new InterruptedIOException("the restore was cancelled");
+        }
+      };
 
   private final Dependencies server;
   private final Operation operation;
@@ -275,15 +286,9 @@ final class NamespaceRestore {
   }
 
   private void download(SnapshotStore snapshots, ShardSnapshot snapshot) throws IOException {
-    Progress untilCancelled =
-        bytes -> {
-          if (Thread.currentThread().isInterrupted()) {
-            throw new InterruptedIOException("the restore was cancelled");
-          }
-        };
     try {
-      snapshots.download(snapshot, server.directory, untilCancelled);
-      new DownloadedSnapshot(snapshot, server.directory).complete(server.storage, untilCancelled);
+      snapshots.download(snapshot, server.directory, UNTIL_CANCELLED);
+      new DownloadedSnapshot(snapshot, server.directory).complete(server.storage, UNTIL_CANCELLED);
     } catch (DamagedObjectException e) {
       // An ancestor's objects have the same names as this cluster's copies of them.
       damaged =
@@ -308,6 +313,34 @@ final class NamespaceRestore {
     Instant committed = until.plus(COMMIT_DELAY);
     progress.step("waiting until " + committed + " by this server's clock");
     Await.until(Await.FOREVER, POLL_INTERVAL, () -> server.clock.instant().isAfter(committed));
+    copy.loads().ignore(id -> id != request.namespaceId());
+    replayUntilLoad(cluster, shard, copy, until);
+    Optional<PendingLoad> load = copy.loads().awaited();
+    if (load.isPresent()) {
+      progress.retry(
+          "building the loaded files of shard " + shard,
+          () -> build(cluster, shard, copy, load.get()));
+      replayUntilLoad(cluster, shard, copy, until);
+    }
+  }
+
+  private Shard build(Cluster cluster, int shard, Shard copy, PendingLoad load) throws IOException {
+    ObjectStore retrying = retrying(server.store.orElseThrow(this::noStore), shard);
+    Path work = server.directory.resolve("load");
+    try {
+      new LoadBuild(new LoadStore(retrying, cluster.getClusterId(), load.id()), load, shard)
+          .run(copy.loads(), work, server.storage, UNTIL_CANCELLED, UNTIL_CANCELLED);
+      return copy;
+    } catch (DamagedObjectException | InvalidLoadException e) {
+      throw new ByssusException(
+          ErrorCode.BACKUP_DAMAGED,
+          e.getMessage() + "; restore a backup that began after the load, or a later time",
+          e);
+    }
+  }
+
+  private void replayUntilLoad(Cluster cluster, int shard, Shard copy, Instant until)
+      throws InterruptedException {
     TimedReplay replay = new TimedReplay(shard, copy, until);
     try (Replayer replayer =
         new Replayer(server.kafka, cluster.getLog(), cluster.getShardCount(), 1)) {

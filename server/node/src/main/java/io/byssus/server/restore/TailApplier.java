@@ -48,6 +48,8 @@ public final class TailApplier {
     }
     ShardCopy copy = ShardCopy.read(directory, storage);
     try (Shard shard = Shard.open(directory, copy.identity(), storage)) {
+      // The restore discards the loads that end in the tail, and has not copied their parts.
+      shard.loads().ignore(id -> true);
       for (Path file : files) {
         apply(file, shard, progress);
         Files.delete(file);

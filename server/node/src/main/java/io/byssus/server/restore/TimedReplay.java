@@ -46,7 +46,7 @@ final class TimedReplay implements ReplayTarget {
   }
 
   /**
-   * Waits until the copy has the state of the given time.
+   * Waits until the copy has the state of the given time, or awaits the files of a load.
    *
    * @param step receives a description of the replay's progress now and then
    * @throws ByssusException LOG_REFUSED if the log does not continue the copy
@@ -157,7 +157,7 @@ final class TimedReplay implements ReplayTarget {
 
   @Override
   public void halted(HaltReason reason, String message) {
-    end(reason + ": " + message);
+    end(reason == HaltReason.LOAD_NOT_BUILT ? null : reason + ": " + message);
   }
 
   /** Records the first outcome; null stands for success. */

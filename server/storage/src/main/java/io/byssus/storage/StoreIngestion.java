@@ -1,0 +1,166 @@
+package io.byssus.storage;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.IngestExternalFileOptions;
+import org.rocksdb.LevelMetaData;
+import org.rocksdb.MutableColumnFamilyOptions;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileMetaData;
+
+/**
+ * Moves the files of a load into one {@link ShardStore}, at the lowest level. RocksDB puts them
+ * there only if no file of that level and no running compaction spans their keys. In level 0, they
+ * would all be rewritten. Only the cost depends on the level, never the content.
+ */
+final class StoreIngestion {
+  /** The wait for a running compaction grows with the load, whose rewrite it saves. */
+  private static final Duration MIN_WAIT = Duration.ofSeconds(2);
+
+  private static final Duration MAX_WAIT = Duration.ofSeconds(30);
+  private static final long BYTES_PER_SECOND_OF_WAIT = 1 << 30;
+  private static final long POLL_NANOS = 5_000_000;
+
+  /** Half the number of files in level 0 at which RocksDB delays writes. */
+  private static final int CROWDED_FILES = 10;
+
+  private static final int UNLIMITED_FILES = 1 << 20;
+
+  private final RocksDB db;
+  private final ShardStore store;
+  private final StoreCompactor compactor;
+  private final NodeStorage node;
+  private final BuiltLoads built;
+  private final boolean partitioned;
+  private boolean limitsLifted;
+
+  StoreIngestion(RocksDB db, ShardStore store, NodeStorage node, BuiltLoads built) {
+    this.db = db;
+    this.store = store;
+    this.compactor = store.compactor();
+    this.node = node;
+    this.built = built;
+    this.partitioned = built.exists();
+  }
+
+  BuiltLoads built() {
+    return built;
+  }
+
+  /** Whether the store was opened with the partitioner. */
+  boolean isPartitioned() {
+    return partitioned;
+  }
+
+  /** Rewrites the files that span an empty namespace. Only a partitioner makes that split them. */
+  void split(int namespaceId, CompactRangeOptions options) {
+    options.setBottommostLevelCompaction(
+        CompactRangeOptions.BottommostLevelCompaction.kForceOptimized);
+    for (byte[] prefix : ShardKeys.prefixesOf(namespaceId)) {
+      if (filesFromLevel(1).anyMatch(file -> spans(file, prefix))) {
+        compactor.compactRange(prefix, ShardKeys.endOf(prefix), options);
+      }
+    }
+  }
+
+  private Stream<SstFileMetaData> filesFromLevel(int level) {
+    return db.getColumnFamilyMetaData().levels().stream()
+        .skip(level)
+        .map(LevelMetaData::files)
+        .flatMap(List::stream);
+  }
+
+  private static boolean spans(SstFileMetaData file, byte[] key) {
+    return Arrays.compareUnsigned(file.smallestKey(), key) < 0
+        && Arrays.compareUnsigned(key, file.largestKey()) < 0;
+  }
+
+  /**
+   * Flushes, and then adds the load's files and the file with the shard's new state in one atomic,
+   * durable step. The originals are removed only after that step.
+   *
+   * @throws RocksDBException if a file cannot be added; the store is then unchanged
+   */
+  void ingest(int namespaceId, BuiltLoad load, Path state, ShardHeader header)
+      throws RocksDBException {
+    List<String> files =
+        Stream.concat(load.files().stream(), Stream.of(state)).map(Path::toString).toList();
+    compactor.hold(StoreCompactor.Hold.INGESTION, true);
+    try (var move = new IngestExternalFileOptions().setMoveFiles(true)) {
+      // Otherwise RocksDB would change the files, which a crash leaves to be ingested again.
+      move.setWriteGlobalSeqno(false);
+      awaitCompactions(namespaceId, load.bytes());
+      synchronized (store) {
+        store.flush();
+        store.cached().changeAll();
+        node.stalls().run(db, () -> db.ingestExternalFile(files, move));
+        store.cached().endChange();
+        store.sizes().changed();
+        store.files().opened(header);
+      }
+    } finally {
+      compactor.hold(StoreCompactor.Hold.INGESTION, false);
+    }
+    adjustLimits();
+  }
+
+  private void awaitCompactions(int namespaceId, long bytes) {
+    Duration wait = MIN_WAIT.plusSeconds(bytes / BYTES_PER_SECOND_OF_WAIT);
+    long deadline = System.nanoTime() + Math.min(wait.toNanos(), MAX_WAIT.toNanos());
+    while (bytes > 0 && isCompactingAround(namespaceId) && System.nanoTime() - deadline < 0) {
+      LockSupport.parkNanos(POLL_NANOS);
+    }
+  }
+
+  private boolean isCompactingAround(int namespaceId) {
+    List<SstFileMetaData> inputs =
+        filesFromLevel(0).filter(SstFileMetaData::beingCompacted).toList();
+    for (byte[] prefix : ShardKeys.prefixesOf(namespaceId)) {
+      if (inputs.stream().anyMatch(file -> Arrays.compareUnsigned(file.smallestKey(), prefix) < 0)
+          && inputs.stream()
+              .anyMatch(file -> Arrays.compareUnsigned(prefix, file.largestKey()) < 0)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Restores the limits once level 0 is compacted. Costs nothing while they are in force. */
+  void written() {
+    if (limitsLifted) {
+      adjustLimits();
+    }
+  }
+
+  /** Lifts the limits at which RocksDB stops writes, if a load has landed in level 0. */
+  void adjustLimits() {
+    boolean crowded;
+    try {
+      crowded = Integer.parseInt(db.getProperty("rocksdb.num-files-at-level0")) >= CROWDED_FILES;
+    } catch (RocksDBException e) {
+      throw store.damage().failed("count its files", e);
+    }
+    if (crowded == limitsLifted) {
+      return;
+    }
+    Options usual = node.options();
+    compactor.set(
+        MutableColumnFamilyOptions.builder()
+            .setLevel0SlowdownWritesTrigger(
+                crowded ? UNLIMITED_FILES : usual.level0SlowdownWritesTrigger())
+            .setLevel0StopWritesTrigger(crowded ? UNLIMITED_FILES : usual.level0StopWritesTrigger())
+            .setSoftPendingCompactionBytesLimit(
+                crowded ? 0 : usual.softPendingCompactionBytesLimit())
+            .setHardPendingCompactionBytesLimit(
+                crowded ? 0 : usual.hardPendingCompactionBytesLimit())
+            .build());
+    limitsLifted = crowded;
+  }
+}
