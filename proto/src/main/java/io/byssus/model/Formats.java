@@ -83,6 +83,9 @@ public final class Formats {
   /** The format from which damaged replicas are rebuilt automatically. */
   public static final int REPAIRS = 5;
 
+  /** The setting {@code publish} of sessions and aggregates. */
+  public static final int LATEST_RESULTS = 5;
+
   /** The first format in which a log record can hold several writes. */
   public static final int WRITE_BLOCKS = 5;
 

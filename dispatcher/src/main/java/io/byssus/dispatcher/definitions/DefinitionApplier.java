@@ -182,11 +182,22 @@ final class DefinitionApplier {
         }
       }
       AppliedDefinition.Builder result = applied.get(i).toBuilder().addAllWarnings(warnings);
+      if (result.getChange() == DefinitionChange.UNCHANGED && changesSpec(definition, graph)) {
+        result.setChange(DefinitionChange.CHANGED).setInPlace(true);
+      }
       new PlacementCheck(cluster).addTo(result, definition, graph.stored(definition.name()));
       byLine.put(
           definition.line(), result.setDefinition(access.shown(result.getDefinition())).build());
     }
     return List.copyOf(byLine.values());
+  }
+
+  private static boolean changesSpec(CheckedDefinition definition, DefinitionGraph graph) {
+    return graph
+        .stored(definition.name())
+        .flatMap(held -> StoredDefinitions.spec(definition.name(), held))
+        .filter(spec -> !spec.equals(definition.spec()))
+        .isPresent();
   }
 
   /** Checks the new text, because the caller may have lost access to the replaced secret. */
@@ -250,7 +261,12 @@ final class DefinitionApplier {
         graph
             .stored(name)
             .filter(
-                held -> StoredDefinitions.spec(name, held).equals(Optional.of(definition.spec())))
+                held ->
+                    StoredDefinitions.spec(name, held)
+                        .filter(
+                            spec ->
+                                DefinitionAccess.kindOf(name).buildsSame(spec, definition.spec()))
+                        .isPresent())
             .orElse(Generation.getDefaultInstance());
     DefinitionText.Builder text =
         DefinitionText.newBuilder()

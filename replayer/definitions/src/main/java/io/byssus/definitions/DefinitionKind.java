@@ -81,7 +81,15 @@ public interface DefinitionKind<T> {
     return OptionalInt.empty();
   }
 
-  /** The settings of a spec that change without a rebuild; empty if it has none. */
+  /**
+   * Whether a generation of one spec can continue with the other, which its run then receives
+   * through {@code GenerationRun.reconfigure}.
+   */
+  default boolean buildsSame(T one, T other) {
+    return one.equals(other);
+  }
+
+  /** The connection settings of a spec, which change without a rebuild; empty if it has none. */
   default Optional<ConnectionSettings> connection(T spec) {
     return Optional.empty();
   }

@@ -114,6 +114,9 @@ final class HostedGeneration {
       end();
     }
     run.ifPresent(running -> running.follow(newest.generation().state()));
+    if (newest.family().isPresent()) {
+      run.ifPresent(running -> running.reconfigure(newest.generation().spec()));
+    }
   }
 
   /** Says that it is to run here no more; what it has left stays. */

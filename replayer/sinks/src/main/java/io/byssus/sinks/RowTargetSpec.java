@@ -56,6 +56,11 @@ public interface RowTargetSpec extends TargetSpec {
   void removeOutside(SinkGeneration sink);
 
   @Override
+  default boolean needsEveryChange() {
+    return false;
+  }
+
+  @Override
   default GenerationRun start(RunnableGeneration generation, ReplayerContext context) {
     return SinkRun.start(this, generation, context);
   }

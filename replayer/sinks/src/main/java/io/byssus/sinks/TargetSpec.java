@@ -54,6 +54,9 @@ public interface TargetSpec {
   /** Whether the sink produces the table {@code Sink/NAME}. */
   boolean hasTable();
 
+  /** Whether the target acts on each change, as opposed to storing each row's latest state. */
+  boolean needsEveryChange();
+
   /**
    * See {@link TableFamily#flow}.
    *

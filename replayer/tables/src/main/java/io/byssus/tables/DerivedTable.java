@@ -1,5 +1,6 @@
 package io.byssus.tables;
 
+import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.NamedTable;
 import java.time.Duration;
 import java.util.List;
@@ -23,6 +24,21 @@ public interface DerivedTable extends NamedTable {
   /** What a rebuild of its change sources, which loses their history, leaves unchanged. */
   default Reproduced reproduced() {
     return Reproduced.NOTHING;
+  }
+
+  /** False if it is set to skip the results that are replaced before they are committed. */
+  default boolean publishesEveryChange() {
+    return true;
+  }
+
+  /** The warning for a reader that acts on each change of an input; empty if it gets all. */
+  static List<String> skippedChanges(DefinitionName input, Object spec) {
+    return spec instanceof DerivedTable table && !table.publishesEveryChange()
+        ? List.of(
+            input
+                + " sets 'publish: latest', so this definition does not receive every change;"
+                + " remove that setting if it needs them")
+        : List.of();
   }
 
   /** The age at which a row of the table expires; empty if rows do not expire. */

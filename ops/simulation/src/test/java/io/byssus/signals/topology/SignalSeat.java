@@ -15,7 +15,9 @@ public final class SignalSeat implements Environment {
 
   /** The topology of a plan. A small {@code stepBudget} interrupts its work often. */
   public Topology topology(SignalPlan plan, int stepBudget) {
-    var options = new SignalTopology.Options(stepBudget, Stores::inMemoryKeyValueStore, steps::add);
+    var options =
+        new SignalTopology.Options(
+            stepBudget, Stores::inMemoryKeyValueStore, steps::add, () -> true);
     return SignalTopology.of(plan, this, new EventCounts(), options);
   }
 

@@ -16,6 +16,7 @@ import io.byssus.cluster.NodeRole;
 import io.byssus.cluster.ProcessesConfig;
 import io.byssus.clustermap.Threads;
 import io.byssus.runtime.Await;
+import io.byssus.systemtests.RandomThreads;
 import io.byssus.systemtests.TestCluster;
 import io.byssus.testkit.Seed;
 import java.nio.file.Files;
@@ -104,7 +105,8 @@ final class GraphTransfersTest {
   @Tag("faults")
   void onlyWholeCommitsAreShownWhileReplayersAreKilledAndPaused() throws Exception {
     run(
-        config -> config.withEmbedded(NodeRole.CONTROL_PLANE).withReplayers(3),
+        config ->
+            RandomThreads.draw(config.withEmbedded(NodeRole.CONTROL_PLANE).withReplayers(3), seed),
         List.of(0, 1, 2),
         () -> {
           createGraphs(60, 10);

@@ -37,7 +37,8 @@ final class WalletGraph implements AutoCloseable {
       """
       {apiVersion: byssus/v1, kind: Aggregate, metadata: {name: %1$s-balances}, spec: {
         atomicity: %2$s, partitions: 2, from: %3$s, table: %4$s, by: row.wallet, values: [
-          {name: total, compute: sum, of: row.amount}, {name: tags, compute: sum, of: row.tag}]}}
+          {name: total, compute: sum, of: row.amount}, {name: tags, compute: sum, of: row.tag}],
+        publish: %8$s}}
       ---
       {apiVersion: byssus/v1, kind: Segment, metadata: {name: %1$s-overdrawn}, spec: {
         atomicity: %2$s, partitions: %7$d, from: Aggregate/%1$s-balances, while: row.total < 0}}
@@ -73,6 +74,7 @@ final class WalletGraph implements AutoCloseable {
   private final ByssusClient client;
   private final String source;
   private final String atomicity;
+  private final String publish;
   private final OverdraftReceiver receiver;
   private int switches;
 
@@ -82,6 +84,8 @@ final class WalletGraph implements AutoCloseable {
     this.client = client;
     this.source = source(bank);
     this.atomicity = atomicity;
+    // The graph with 'row' must show parts of transactions, which 'latest' would make rare.
+    publish = atomicity.equals("row") || seed.random().nextBoolean() ? "all" : "latest";
     name = bank.name + "-" + atomicity;
     wallets = new Wallets(bank, atomicity, owners, seed.random());
     receiver = new OverdraftReceiver(wallets);
@@ -103,7 +107,8 @@ final class WalletGraph implements AutoCloseable {
                 wallets.bookingTable,
                 wallets.walletTable,
                 receiver.url(),
-                2 + switches));
+                2 + switches,
+                publish));
   }
 
   /** Rebuilds the segment, and thereby the webhook and the view. */

@@ -2,9 +2,11 @@ package io.byssus.systemtests.signals;
 
 import static io.byssus.systemtests.signals.BookedTrips.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.client.ByssusClient;
 import io.byssus.client.Key;
+import io.byssus.client.definitions.AppliedDefinition;
 import io.byssus.client.signals.KeyValues;
 import io.byssus.client.signals.SignalQuery;
 import io.byssus.mariadb.EmbeddedMariaDb;
@@ -76,6 +78,8 @@ public final class LiveAggregates {
                 .map(one -> one.valueUtf8())
                 .toList());
 
+    publishOnlyTheLatest(client, page.definition("spending") + "  partitions: 1\n", database);
+
     var view = client.definitions().get("View", "spenders").serving().orElseThrow();
     assertEquals(
         "{orders: integer, rest: decimal}",
@@ -102,6 +106,28 @@ public final class LiveAggregates {
     client.definitions().delete("Segment", "eager");
     client.definitions().delete("Aggregate", "spending");
     client.definitions().delete("Aggregate", "searching");
+  }
+
+  private static void publishOnlyTheLatest(
+      ByssusClient client, String yaml, EmbeddedMariaDb database) throws Exception {
+    AppliedDefinition applied = client.definitions().apply(yaml + "  publish: latest\n").get(0);
+    assertTrue(applied.inPlace());
+    await(
+        List.of("spending"),
+        () ->
+            Stream.of("spending")
+                .filter(
+                    name ->
+                        client
+                            .definitions()
+                            .get("Aggregate", name)
+                            .toString()
+                            .contains("do not receive every change"))
+                .toList());
+    database.execute("INSERT INTO shop.orders VALUES (5, 5, 1), (6, 5, 3)");
+    await(
+        List.of("{\"count\":2,\"basket\":2,\"largest\":3}"), () -> values(client, "spending", "5"));
+    assertEquals(1, client.definitions().get("View", "spenders").generations().size());
   }
 
   private static void search(ByssusClient client, String user, long timeMs) {

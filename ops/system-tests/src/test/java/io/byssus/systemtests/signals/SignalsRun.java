@@ -13,6 +13,7 @@ import io.byssus.testkit.Seed;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -22,6 +23,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.random.RandomGenerator;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -55,6 +57,7 @@ final class SignalsRun {
         topic: visits
         id: event.id
         gap: 10m
+        publish: %s
         values: [{name: bytes, compute: sum, of: event.bytes}]
       ---
       apiVersion: byssus/v1
@@ -88,6 +91,7 @@ final class SignalsRun {
         id: event.id
         over: [1d, 36500d]
         keepFor: 36500d
+        publish: %s
         values: [{name: bytes, compute: sum, of: event.bytes}, {name: peak, compute: max, of: event.bytes}]
       ---
       apiVersion: byssus/v1
@@ -96,6 +100,7 @@ final class SignalsRun {
       spec:
         partitions: 4
         from: Session/sessions
+        publish: %s
         values: [{name: longest, compute: max, of: row.count}, {name: events, compute: sum, of: row.count}]
       """;
 
@@ -107,6 +112,7 @@ final class SignalsRun {
   private final Map<Victim, Integer> kills;
 
   private final Seed seed;
+  private final RandomGenerator publishing;
   private final Duration limit;
   private final AtomicInteger written = new AtomicInteger();
 
@@ -122,6 +128,7 @@ final class SignalsRun {
     this.perSecond = perSecond;
     this.kills = kills;
     this.seed = seed;
+    this.publishing = seed.part(2 + PHASES).random();
     this.limit = limit;
   }
 
@@ -149,13 +156,15 @@ final class SignalsRun {
       int history = arriving.size() / (2 * PHASES);
       write(arriving.subList(0, history));
       // Only the rebuilt aggregates have the expected values.
-      client.definitions().apply(DEFINITIONS.replace("compute: max", "compute: min"));
+      client.definitions().apply(definitions().replace("compute: max", "compute: min"));
       runPhase(1, arriving, writer, faults);
       await(
           "the first load",
           () -> client.definitions().list().stream().allMatch(one -> one.serving().isPresent()));
+      changePublishing(client);
       runPhase(2, arriving, writer, faults);
-      await("the start of the rebuild", () -> !client.definitions().apply(DEFINITIONS).isEmpty());
+      String rebuilt = definitions();
+      await("the start of the rebuild", () -> !client.definitions().apply(rebuilt).isEmpty());
       runPhase(3, arriving, writer, faults);
       await("the rebuild", () -> isRebuilt(client, "traffic") && isRebuilt(client, "stays"));
       ExpectedResults expected = new ExpectedResults(visits);
@@ -170,6 +179,22 @@ final class SignalsRun {
     } finally {
       writer.shutdownNow();
     }
+  }
+
+  /** The definitions, with a new random choice of each setting {@code publish}. */
+  private String definitions() {
+    Object[] settings = publishing.ints(3, 0, 3).mapToObj(n -> n == 0 ? "all" : "latest").toArray();
+    System.out.println("publish: " + Arrays.toString(settings));
+    return DEFINITIONS.formatted(settings);
+  }
+
+  private void changePublishing(ByssusClient client) {
+    String changed = definitions().replace("compute: max", "compute: min");
+    await(
+        "a change without a rebuild",
+        () ->
+            client.definitions().apply(changed).stream()
+                .allMatch(one -> one.definition().generations().size() == 1));
   }
 
   private void runPhase(int phase, List<String> arriving, ExecutorService writer, Faults faults)

@@ -20,6 +20,9 @@ public interface GenerationRun extends AutoCloseable {
   /** Takes note of where the generation stands now. Called often, never blocks. */
   default void follow(GenerationState state) {}
 
+  /** Receives the generation's current spec, twice a second. Must not block. */
+  default void reconfigure(Object spec) {}
+
   /**
    * How it goes; the generation's number is filled in. Asked with every heartbeat, never blocks.
    */

@@ -5,6 +5,7 @@ import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.streams.processor.StateStore;
 import org.apache.kafka.streams.processor.StateStoreContext;
 import org.apache.kafka.streams.processor.internals.InternalProcessorContext;
+import org.apache.kafka.streams.processor.internals.ProcessorNode;
 import org.apache.kafka.streams.processor.internals.ProcessorRecordContext;
 import org.apache.kafka.streams.state.StoreBuilder;
 import org.apache.kafka.streams.state.internals.AbstractStoreBuilder;
@@ -12,13 +13,15 @@ import org.apache.kafka.streams.state.internals.CacheFlushListener;
 import org.apache.kafka.streams.state.internals.CachedStateStore;
 
 /**
- * Lets a processor write to its stores just before each commit, within the transaction. Kafka
- * Streams offers that only to caches, so this is a cached store without data. See decision 0082.
+ * Lets a processor write to its stores and topics just before each commit, within the transaction.
+ * Kafka Streams offers that only to caches, so this is a cached store without data. See decision
+ * 0082.
  */
 public final class CommitHook implements StateStore, CachedStateStore<Void, Void> {
   private final String name;
   private InternalProcessorContext<?, ?> context;
   private Runnable action;
+  private ProcessorNode<?, ?, ?, ?> processor;
   private boolean open;
 
   private CommitHook(String name) {
@@ -35,8 +38,12 @@ public final class CommitHook implements StateStore, CachedStateStore<Void, Void
     }.withLoggingDisabled();
   }
 
-  /** Sets the action, until the task is closed or becomes a standby. */
+  /**
+   * Sets the action, until the task is closed or becomes a standby. The action can forward records
+   * as the calling processor.
+   */
   public void beforeCommit(Runnable next) {
+    processor = context.currentNode();
     action = next;
   }
 
@@ -57,9 +64,12 @@ public final class CommitHook implements StateStore, CachedStateStore<Void, Void
     context.setRecordContext(
         new ProcessorRecordContext(
             context.currentSystemTimeMs(), -1, -1, null, new RecordHeaders()));
+    ProcessorNode<?, ?, ?, ?> running = context.currentNode();
+    context.setCurrentNode(processor);
     try {
       action.run();
     } finally {
+      context.setCurrentNode(running);
       context.setRecordContext(before);
     }
   }

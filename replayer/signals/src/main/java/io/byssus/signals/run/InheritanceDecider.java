@@ -107,13 +107,19 @@ record InheritanceDecider(Topics topics, ReplayerContext context, Clock clock) {
             ? before.events().equals(after.events())
                 && before.join().equals(after.join())
                 && before.value().equals(after.value())
-            : older.spec().equals(newer.spec());
+            : computation(older).equals(computation(newer));
     if (!same) {
       return false;
     }
     return newer.inputs().entrySet().stream()
         .allMatch(
             one -> computeSame(one.getKey(), older.inputs().get(one.getKey()), one.getValue()));
+  }
+
+  private static Object computation(TableGeneration generation) {
+    return generation.spec() instanceof EventSpec spec
+        ? spec.withoutPublishing()
+        : generation.spec();
   }
 
   private DefinitionsClient definitions() {

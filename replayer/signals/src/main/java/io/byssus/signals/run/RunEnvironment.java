@@ -5,11 +5,14 @@ import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.replayer.streams.StreamsSettings;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.forget.ForgottenUsers;
+import io.byssus.signals.spec.EventSpec;
+import io.byssus.signals.spec.Publishing;
 import io.byssus.signals.state.Environment;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntToLongFunction;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,6 +34,7 @@ final class RunEnvironment implements Environment {
   private final BooleanSupplier loading;
   private volatile Topics topics;
   private volatile boolean closed;
+  private volatile EventSpec spec;
   private volatile boolean keepsRows = true;
   private volatile boolean hasDeadLetterTopic;
   private final ThreadLocal<Long> polledNanos = ThreadLocal.withInitial(System::nanoTime);
@@ -73,6 +77,21 @@ final class RunEnvironment implements Environment {
   @Override
   public boolean isLoading() {
     return loading.getAsBoolean();
+  }
+
+  /** Sets the generation's spec, whose setting {@code publish} can change while it runs. */
+  void use(EventSpec current) {
+    spec = current;
+  }
+
+  /** The warnings about the current settings. */
+  List<String> warnings() {
+    return Stream.concat(spec.warnings().stream(), Publishing.warnings(spec).stream()).toList();
+  }
+
+  @Override
+  public boolean publishesLatest() {
+    return !spec.publishesEveryChange();
   }
 
   @Override

@@ -119,6 +119,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
             new EventPlugins(context.plugins(), context.classes(), context.secrets()));
     this.backup = new OffsetBackup(context.kafka(), context.clusterName(), names.application());
     this.environment = new RunEnvironment(context, forgotten, this::time, this::isLoading);
+    environment.use(spec);
     this.eraser = new ResultEraser(names, plan, context, forgotten);
     this.schemas = new SchemaPrefetch(plan);
     this.types = new SignalTypes(generation, context, counts::all);
@@ -323,6 +324,11 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
   }
 
   @Override
+  public void reconfigure(Object spec) {
+    environment.use((EventSpec) spec);
+  }
+
+  @Override
   public GenerationReport report() {
     String problem = problem();
     PartStatus.Builder events =
@@ -332,7 +338,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
             .setRecords(counts.all())
             .setLagRecords(meters.lag())
             .addAllWarnings(backup.warnings());
-    events.addAllWarnings(plan.spec().warnings()).addAllWarnings(historyWarnings);
+    events.addAllWarnings(environment.warnings()).addAllWarnings(historyWarnings);
     eraser.warning().ifPresent(events::addWarnings);
     inheritance.warning(CLOCK.millis()).ifPresent(events::addWarnings);
     retractionWarning.ifPresent(events::addWarnings);

@@ -38,7 +38,8 @@ public record AggregateSpec(
     Duration keepFor,
     int partitions,
     ValueType key,
-    Optional<Atomicity> atomicity)
+    Optional<Atomicity> atomicity,
+    Optional<Publishing> publishing)
     implements EventSpec {
   /** The name of its kind. */
   public static final String NAME = TableInput.AGGREGATE;
@@ -103,6 +104,12 @@ public record AggregateSpec(
   /** Whether it groups the current rows of a table, as opposed to events. */
   public boolean isOverTable() {
     return over.isEmpty();
+  }
+
+  @Override
+  public AggregateSpec withoutPublishing() {
+    return new AggregateSpec(
+        events, by, over, values, keepFor, partitions, key, atomicity, Optional.empty());
   }
 
   @Override
@@ -205,7 +212,7 @@ public record AggregateSpec(
 
     @Override
     public Map<String, Integer> settingFormats(AggregateSpec spec) {
-      if (spec.atomicity().isPresent() || spec.readsS3()) {
+      if (spec.atomicity().isPresent() || spec.readsS3() || spec.publishing().isPresent()) {
         return super.settingFormats(spec);
       }
       if (spec.isOverTable()) {
@@ -256,7 +263,8 @@ public record AggregateSpec(
           keepFor(spec, Duration.ZERO),
           SignalSpec.partitions(spec),
           ValueType.UNKNOWN,
-          Atomicity.read(spec));
+          Atomicity.read(spec),
+          Publishing.read(spec));
     }
 
     private static AggregateSpec overEvents(Section spec) {
@@ -306,7 +314,8 @@ public record AggregateSpec(
           keepFor(spec, DEFAULT_KEEP_FOR),
           SignalSpec.partitions(spec),
           ValueType.UNKNOWN,
-          Optional.empty());
+          Optional.empty(),
+          Publishing.read(spec));
     }
 
     private static Duration keepFor(Section spec, Duration fallback) {

@@ -9,6 +9,7 @@ import io.byssus.model.Alert;
 import io.byssus.model.Formats;
 import io.byssus.proto.definitions.v1.Endpoint;
 import io.byssus.tables.ChangeSourceSpec;
+import io.byssus.tables.DerivedTable;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.cuts.Atomicity;
 import java.util.List;
@@ -29,6 +30,11 @@ abstract class EventKind<T extends EventSpec> implements DefinitionKind<T> {
   }
 
   @Override
+  public boolean buildsSame(T one, T other) {
+    return one.withoutPublishing().equals(other.withoutPublishing());
+  }
+
+  @Override
   public boolean isSelfContained() {
     return true;
   }
@@ -45,6 +51,9 @@ abstract class EventKind<T extends EventSpec> implements DefinitionKind<T> {
 
   @Override
   public Map<String, Integer> settingFormats(T spec) {
+    if (spec.publishing().isPresent()) {
+      return Map.of(Publishing.KEY, Formats.LATEST_RESULTS);
+    }
     if (spec.atomicity().isPresent()) {
       return Map.of(Atomicity.KEY, Formats.GATES);
     }
@@ -76,7 +85,16 @@ abstract class EventKind<T extends EventSpec> implements DefinitionKind<T> {
                     inputs.get(table.from()) instanceof ChangeSourceSpec source
                         && !source.captures(table.table()))
             .map(table -> table.from() + " does not capture " + table);
-    return Stream.concat(spec.warnings().stream(), uncaptured).toList();
+    Stream<String> skipping =
+        spec.tables().stream()
+            .filter(table -> table.mode() == TableSource.Mode.CHANGES)
+            .map(table -> table.input().from())
+            .distinct()
+            .flatMap(from -> DerivedTable.skippedChanges(from, inputs.get(from)).stream());
+    return Stream.of(
+            spec.warnings().stream(), Publishing.warnings(spec).stream(), uncaptured, skipping)
+        .flatMap(warnings -> warnings)
+        .toList();
   }
 
   private static Stream<TableInput> captured(EventSpec spec) {

@@ -42,6 +42,21 @@ public sealed interface EventSpec extends ReadsTopics, DerivedTable
     return Optional.empty();
   }
 
+  /** The setting {@code publish}; empty if it is not set. */
+  default Optional<Publishing> publishing() {
+    return Optional.empty();
+  }
+
+  /** This spec without the setting {@code publish}, on which no state or final result depends. */
+  default EventSpec withoutPublishing() {
+    return this;
+  }
+
+  @Override
+  default boolean publishesEveryChange() {
+    return publishing().orElse(Publishing.ALL) == Publishing.ALL;
+  }
+
   /** The settings that may not do what their author expects; a sentence each. */
   default List<String> warnings() {
     return List.of();

@@ -26,7 +26,8 @@ public record SessionSpec(
     Optional<Windows> windows,
     List<SessionValue> values,
     Optional<Duration> age,
-    int partitions)
+    int partitions,
+    Optional<Publishing> publishing)
     implements EventSpec {
   /** The name of its kind. */
   public static final String NAME = "Session";
@@ -55,6 +56,11 @@ public record SessionSpec(
               + overlapping
               + " windows; the limit is 100, so use a longer step or a shorter size");
     }
+  }
+
+  @Override
+  public SessionSpec withoutPublishing() {
+    return new SessionSpec(events, gap, windows, values, age, partitions, Optional.empty());
   }
 
   @Override
@@ -117,7 +123,8 @@ public record SessionSpec(
                   .about("the aggregates to compute, in addition to the number of events")
                   .orElse(List.of()),
               SignalSpec.keepFor(spec, "how long a session is kept after it ends"),
-              SignalSpec.partitions(spec));
+              SignalSpec.partitions(spec),
+              Publishing.read(spec));
       if (Stream.of(gap, fixed, calendar).filter(Optional::isPresent).count() != 1) {
         spec.problem("gap", "exactly one of 'gap', 'windows' and 'calendar' must be set");
       }

@@ -56,7 +56,13 @@ public final class SpecTypes {
     } else if (spec instanceof SessionSpec s) {
       return (T)
           new SessionSpec(
-              events, s.gap(), s.windows(), typed(s.values(), events, s), s.age(), s.partitions());
+              events,
+              s.gap(),
+              s.windows(),
+              typed(s.values(), events, s),
+              s.age(),
+              s.partitions(),
+              s.publishing());
     }
     var s = (AggregateSpec) spec;
     ValueType key =
@@ -70,7 +76,8 @@ public final class SpecTypes {
             s.keepFor(),
             s.partitions(),
             key,
-            s.atomicity());
+            s.atomicity(),
+            s.publishing());
   }
 
   /** The type of the variable {@code event}. */

@@ -17,6 +17,11 @@ public interface Environment {
    */
   boolean keepsRows();
 
+  /** Whether the definition sets {@code publish: latest} now. */
+  default boolean publishesLatest() {
+    return false;
+  }
+
   /** Whether the generation's first load may still be incomplete. */
   default boolean isLoading() {
     return false;

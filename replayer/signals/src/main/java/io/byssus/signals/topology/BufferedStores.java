@@ -16,7 +16,7 @@ final class BufferedStores {
   /** The buffer of one partition's timers or tracked rows. */
   static final long SMALL_BUFFER_BYTES = Runtime.getRuntime().maxMemory() / 4_096;
 
-  private static final String HOOK_SUFFIX = "-commits";
+  static final String HOOK_SUFFIX = "-commits";
 
   private BufferedStores() {}
 
@@ -39,8 +39,20 @@ final class BufferedStores {
 
   /** Opens a store with an empty buffer. A processor calls this whenever it is initialized. */
   static PartitionStore open(ProcessingContext context, String name, long maxBufferedBytes) {
+    return open(context, name, maxBufferedBytes, () -> {});
+  }
+
+  /** Opens a store, and also runs an action before each commit. */
+  static PartitionStore open(
+      ProcessingContext context, String name, long maxBufferedBytes, Runnable beforeCommit) {
     var store = new PartitionStore(context.getStateStore(name), maxBufferedBytes);
-    context.<CommitHook>getStateStore(name + HOOK_SUFFIX).beforeCommit(store::flush);
+    context
+        .<CommitHook>getStateStore(name + HOOK_SUFFIX)
+        .beforeCommit(
+            () -> {
+              beforeCommit.run();
+              store.flush();
+            });
     return store;
   }
 }

@@ -63,11 +63,13 @@ public final class SignalTopology {
    * @param stores the supplier of the store with a name
    * @param created receives, for each stateful step, whether it has pending work (none if Kafka
    *     Streams created it only for a check)
+   * @param commits whether a commit is real; the test driver commits after every record
    */
   record Options(
       int stepBudget,
       Function<String, KeyValueBytesStoreSupplier> stores,
-      Consumer<BooleanSupplier> created) {}
+      Consumer<BooleanSupplier> created,
+      BooleanSupplier commits) {}
 
   /** The topics that Kafka Streams may create, named as {@link #BY_USER} is. */
   public static String[] internalTopics(EventSpec spec) {
@@ -103,7 +105,8 @@ public final class SignalTopology {
    * @param counts counts its events
    */
   public static Topology of(SignalPlan plan, Environment environment, EventCounts counts) {
-    var options = new Options(PartitionState.STEP_BUDGET, CheckedStores::new, step -> {});
+    var options =
+        new Options(PartitionState.STEP_BUDGET, CheckedStores::new, step -> {}, () -> true);
     return of(plan, environment, counts, options);
   }
 
@@ -289,7 +292,7 @@ public final class SignalTopology {
                 .withNumberOfPartitions(plan.spec().partitions()))
         .process(
             () -> {
-              UserStep step = new UserStep(role, settings, plan, counts);
+              UserStep step = new UserStep(role, settings, plan, counts, options.commits());
               options.created().accept(step::isBehind);
               return step;
             },

@@ -1,7 +1,10 @@
 package io.byssus.signals.topology;
 
+import io.byssus.replayer.streams.CommitHook;
 import io.byssus.signals.epochs.Draft;
 import io.byssus.signals.forget.ForgottenUsers.Request;
+import io.byssus.signals.spec.AggregateSpec;
+import io.byssus.signals.spec.SessionSpec;
 import io.byssus.signals.state.Environment;
 import io.byssus.signals.state.KeptEvent;
 import io.byssus.signals.state.PartitionState;
@@ -45,6 +48,12 @@ public final class TopologyTrial implements AutoCloseable {
   private long nowMs = Long.MIN_VALUE;
   private long wallMs;
   private boolean keepsRows;
+  private BooleanSupplier publishesLatest = () -> false;
+  private BooleanSupplier commits = () -> true;
+
+  /** Whether results can be held beyond the record that caused them. */
+  private boolean holds;
+
   private final List<Request> forgotten = new ArrayList<>();
 
   /** For each stateful step, whether it has pending work. */
@@ -82,7 +91,8 @@ public final class TopologyTrial implements AutoCloseable {
                 plan,
                 new TrialEnvironment(),
                 new EventCounts(),
-                new SignalTopology.Options(stepBudget, TrialStores::of, stateful::add)),
+                new SignalTopology.Options(
+                    stepBudget, TrialStores::of, stateful::add, () -> commits.getAsBoolean())),
             settings,
             Instant.EPOCH);
     var out = new ByteArraySerializer();
@@ -137,6 +147,30 @@ public final class TopologyTrial implements AutoCloseable {
   void rest(Duration time) {
     driver.advanceWallClockTime(time);
     wallMs += time.toMillis();
+  }
+
+  /**
+   * Lets a transaction span several records. Reading the results ends it.
+   *
+   * @param latest the setting {@code publish} at each step; it has no effect on other kinds
+   * @param ends whether the transaction ends after a record
+   */
+  void publish(BooleanSupplier latest, BooleanSupplier ends) {
+    if (plan.spec() instanceof SessionSpec || plan.spec() instanceof AggregateSpec) {
+      publishesLatest = latest;
+      commits = ends;
+      holds = true;
+    }
+  }
+
+  private void commit() {
+    if (holds) {
+      BooleanSupplier usual = commits;
+      commits = () -> true;
+      ((CommitHook) driver.getStateStore(UserStep.USERS + BufferedStores.HOOK_SUFFIX)).flushCache();
+      driver.advanceWallClockTime(Duration.ZERO);
+      commits = usual;
+    }
   }
 
   /** Ends {@link Environment#keepsRows}. */
@@ -200,12 +234,14 @@ public final class TopologyTrial implements AutoCloseable {
 
   /** The records that a gated plan has written since the last call. */
   List<TestRecord<byte[], byte[]>> drafts() {
+    commit();
     var bytes = new ByteArrayDeserializer();
     return driver.createOutputTopic(Draft.topic(APPLICATION), bytes, bytes).readRecordsToList();
   }
 
   /** What has changed in one of the plan's tables since the last call. */
   public List<Change> changes(int table) {
+    commit();
     List<Change> changes = new ArrayList<>();
     TestOutputTopic<byte[], byte[]> topic = tables.get(table);
     while (!topic.isEmpty()) {
@@ -251,6 +287,11 @@ public final class TopologyTrial implements AutoCloseable {
     @Override
     public long time(int partition) {
       return nowMs;
+    }
+
+    @Override
+    public boolean publishesLatest() {
+      return publishesLatest.getAsBoolean();
     }
 
     @Override

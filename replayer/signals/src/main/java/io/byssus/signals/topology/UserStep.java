@@ -29,7 +29,7 @@ final class UserStep implements Processor<byte[], byte[], byte[], Outgoing>, Wor
   static final String USERS = "users";
   static final String TIMERS = "timers";
 
-  /** The heap for the uncommitted state of all partitions together. */
+  /** The heap for the uncommitted state of all partitions together, and again for their results. */
   private static final long MAX_BUFFERED_BYTES = Runtime.getRuntime().maxMemory() / 64;
 
   /** For all partitions together: they may share one transaction, which must not time out. */
@@ -40,12 +40,17 @@ final class UserStep implements Processor<byte[], byte[], byte[], Outgoing>, Wor
 
   private static final byte[] NO_VALUE = {};
 
+  /** The other table of an aggregate has its items, which are rarely replaced. */
+  private static final int ROWS_TABLE = 0;
+
   private final Role role;
   private final PartitionState.Settings settings;
   private final SignalPlan plan;
   private final ResultFormat results;
   private final EventCounts counts;
+  private final BooleanSupplier commits;
   private ProcessorContext<byte[], Outgoing> context;
+  private LatestResults latest;
   private String draft;
   private PartitionState state;
   private WorkSchedule schedule;
@@ -82,7 +87,13 @@ final class UserStep implements Processor<byte[], byte[], byte[], Outgoing>, Wor
     }
   }
 
-  UserStep(Role role, PartitionState.Settings settings, SignalPlan plan, EventCounts counts) {
+  UserStep(
+      Role role,
+      PartitionState.Settings settings,
+      SignalPlan plan,
+      EventCounts counts,
+      BooleanSupplier commits) {
+    this.commits = commits;
     this.role = role;
     this.settings = settings;
     this.plan = plan;
@@ -94,9 +105,11 @@ final class UserStep implements Processor<byte[], byte[], byte[], Outgoing>, Wor
   public void init(ProcessorContext<byte[], Outgoing> opened) {
     context = opened;
     draft = Draft.topic(context.applicationId());
-    var users =
-        BufferedStores.open(
-            context, role.name(USERS), MAX_BUFFERED_BYTES / plan.spec().partitions());
+    long maxBytes = MAX_BUFFERED_BYTES / plan.spec().partitions();
+    latest =
+        new LatestResults(
+            maxBytes, (row, result, timeMs) -> context.forward(record(row, result, timeMs)));
+    var users = BufferedStores.open(context, role.name(USERS), maxBytes, this::beforeCommit);
     state =
         new PartitionState(
             settings,
@@ -162,15 +175,30 @@ final class UserStep implements Processor<byte[], byte[], byte[], Outgoing>, Wor
     }
   }
 
+  private void beforeCommit() {
+    if (commits.getAsBoolean()) {
+      latest.flush();
+    }
+  }
+
   private void send(String key, Step step) {
     long timestampMs = step.timestampMs();
+    boolean holds = settings.environment().publishesLatest();
+    if (!holds) {
+      // The setting may have changed within this transaction.
+      latest.flush();
+    }
     step.results()
         .forEach(
-            (row, result) ->
-                context.forward(
-                    role == Role.JOIN
-                        ? claim(key, row.key(), result, timestampMs)
-                        : record(row, result, timestampMs)));
+            (row, result) -> {
+              if (role == Role.JOIN) {
+                context.forward(claim(key, row.key(), result, timestampMs));
+              } else if (holds && row.table() == ROWS_TABLE) {
+                latest.put(row, result, timestampMs);
+              } else {
+                context.forward(record(row, result, timestampMs));
+              }
+            });
     step.evictions().forEach(row -> context.forward(tombstone(row, timestampMs)));
     step.problems().forEach(problem -> deadLetter(problem, timestampMs));
   }

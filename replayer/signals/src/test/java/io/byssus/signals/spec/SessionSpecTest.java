@@ -1,9 +1,11 @@
 package io.byssus.signals.spec;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.yaml.Definitions;
 import io.byssus.runtime.config.ConfigException;
 import java.util.List;
@@ -40,6 +42,25 @@ final class SessionSpecTest {
         Map.of("calendar", 4),
         SessionSpec.KIND.settingFormats(read("calendar: {unit: day, timeZone: UTC}")));
     assertEquals(Map.of(), SessionSpec.KIND.settingFormats(read("windows: {size: 1d}")));
+  }
+
+  @Test
+  void publishNeedsFormat5AndNoRebuildAndWarnsReadersOfChanges() {
+    SessionSpec latest = read("gap: 1h, publish: latest");
+    assertEquals(Map.of("publish", 5), SessionSpec.KIND.settingFormats(latest));
+    assertTrue(SessionSpec.KIND.buildsSame(latest, read("gap: 1h")));
+    assertFalse(SessionSpec.KIND.buildsSame(latest, read("gap: 2h, publish: latest")));
+    assertTrue(warnings("gap: 1h, publish: latest").get(0).contains("do not receive every change"));
+    assertEquals(List.of(), warnings("gap: 1h, publish: all"));
+
+    String yaml =
+        "{apiVersion: byssus/v1, kind: Signal, metadata: {name: b}, spec: {from: Session/a%s}}";
+    Map<DefinitionName, Object> inputs = Map.of(new DefinitionName("Session", "a"), latest);
+    SignalSpec rows = Definitions.readStored(yaml.formatted(""), SignalSpec.KIND);
+    SignalSpec changes =
+        Definitions.readStored(yaml.formatted(", changes: [update]"), SignalSpec.KIND);
+    assertEquals(List.of(), SignalSpec.KIND.warnings(rows, inputs));
+    assertTrue(SignalSpec.KIND.warnings(changes, inputs).get(0).contains("every change"));
   }
 
   @ParameterizedTest

@@ -144,6 +144,7 @@ final class AggregatesDifferentialTest {
     try (var run =
         new AggregateRun(
             EVENTS + "[3s, 10s, 1m]" + (by ? ", by: event.key" : ""), sql, state, budget)) {
+      RandomPublishing.draw(run.trial, random);
       List<Event> sent = new ArrayList<>();
       long nowMs = BEGIN_MS;
       for (int id = 0; id < 80; id++) {
@@ -203,6 +204,7 @@ final class AggregatesDifferentialTest {
     boolean by = random.nextBoolean();
     String source = "from: View/v, user: event.user, keepFor: 2d, over: [3s, 10s, 1m]";
     try (var run = new AggregateRun(source + (by ? ", by: event.key" : ""), sql, state, budget)) {
+      RandomPublishing.draw(run.trial, random);
       Map<Integer, Event> rows = new TreeMap<>();
       long nowMs = BEGIN_MS;
       for (int step = 0; step < 80; step++) {
@@ -240,6 +242,7 @@ final class AggregatesDifferentialTest {
   private static void table(Random random, AggregateSql sql, Path state, int budget)
       throws SQLException {
     try (var run = new AggregateRun(TABLE, sql, state, budget)) {
+      RandomPublishing.draw(run.trial, random);
       Map<Integer, String> rows = new TreeMap<>();
       List<TestRecord<byte[], byte[]>> log = new ArrayList<>();
       int delivered = 0;

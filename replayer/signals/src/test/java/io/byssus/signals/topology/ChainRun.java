@@ -66,6 +66,10 @@ final class ChainRun implements AutoCloseable {
     return source.replace('/', '.');
   }
 
+  void drawPublishing(Random random) {
+    stages.values().forEach(stage -> RandomPublishing.draw(stage.trial(), random));
+  }
+
   TopologyTrial trial(String name) {
     return stages.get(name).trial();
   }

@@ -46,6 +46,7 @@ final class ChainsDifferentialTest {
     ChainScenario scenario = new ChainScenario(random);
     int budget = random.nextBoolean() ? 1 + random.nextInt(5) : PartitionState.STEP_BUDGET;
     try (var run = new ChainRun(scenario.yaml(), state, budget)) {
+      run.drawPublishing(random);
       long nowMs = play(scenario, run, random);
       ChainSql oracle = new ChainSql(sql, scenario);
       oracle.load();

@@ -64,6 +64,7 @@ final class SignalsDifferentialTest {
     int upgradeAt =
         random.nextInt(3) == 0 ? random.nextInt(Math.min(300, scenario.arrivals.size())) : -1;
     try (var trial = new TopologyTrial(plan, state, budget, upgradeAt >= 0)) {
+      RandomPublishing.draw(trial, random);
       long nowMs = play(scenario, trial, upgradeAt, random);
       Map<String, Object> expected = rows(sql.of(scenario, nowMs), scenario.keepMs, nowMs);
       assertSame(expected, rows(trial::changes, nowMs), scenario.yaml(), trial);

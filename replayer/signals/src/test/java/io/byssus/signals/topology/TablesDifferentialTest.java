@@ -101,6 +101,7 @@ final class TablesDifferentialTest {
     int budget = random.nextBoolean() ? 1 + random.nextInt(5) : PartitionState.STEP_BUDGET;
     try (var run = new ChainRun(scenario.yaml(), state, budget)) {
       TopologyTrial trial = run.trial("test");
+      run.drawPublishing(random);
       List<Logged> log = new ArrayList<>(scenario.log);
       List<Arrival> clicks = new ArrayList<>(scenario.clicks);
       long nowMs = Long.MIN_VALUE;

@@ -144,6 +144,7 @@ final class TrainingSetsDifferentialTest {
                           state.resolve("live"),
                           PartitionState.STEP_BUDGET);
                   var past = new Run(settings, true, state.resolve("past"), budget)) {
+                RandomPublishing.draw(past.trial, random);
                 play(random, live, past, !settings.equals(OF_VIEW));
               }
               MoreFiles.deleteRecursively(state, RecursiveDeleteOption.ALLOW_INSECURE);

@@ -17,6 +17,7 @@ import io.byssus.sinks.opensearch.OpenSearchSpec;
 import io.byssus.sinks.redis.RedisSpec;
 import io.byssus.sinks.webhook.WebhookSpec;
 import io.byssus.tables.ChangeSourceSpec;
+import io.byssus.tables.DerivedTable;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TablePattern;
@@ -161,6 +162,9 @@ public final class SinkKind implements DefinitionKind<SinkSpec> {
 
   @Override
   public List<String> warnings(SinkSpec spec, Map<DefinitionName, Object> inputs) {
+    if (spec.target().needsEveryChange() && inputs.get(spec.from()) instanceof DerivedTable) {
+      return DerivedTable.skippedChanges(spec.from(), inputs.get(spec.from()));
+    }
     return inputs.get(spec.from()) instanceof ChangeSourceSpec captured
         ? spec.tables().stream()
             .filter(table -> !TablePattern.isPattern(table))

@@ -164,6 +164,11 @@ public record WebhookSpec(
   }
 
   @Override
+  public boolean needsEveryChange() {
+    return true;
+  }
+
+  @Override
   public boolean hasTable() {
     return store;
   }
