@@ -1,7 +1,5 @@
 package io.byssus.signals.run;
 
-import io.byssus.client.ByssusClientException;
-import io.byssus.client.definitions.DefinitionDescription;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.NextWork;
@@ -28,7 +26,6 @@ import io.byssus.signals.topology.SignalTopology;
 import io.byssus.sinks.ResultSink;
 import io.byssus.sinks.ResultTopics;
 import io.byssus.tables.TopicClock;
-import io.byssus.tables.flow.FlowBarrier;
 import io.byssus.tables.flow.FlowContext;
 import io.byssus.tables.types.StoredTypes;
 import java.time.Clock;
@@ -38,7 +35,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -52,7 +48,6 @@ import org.apache.kafka.streams.StreamsConfig;
  */
 public final class SignalRun implements GenerationRun, StreamsLoop.Application {
   private static final Clock CLOCK = Clock.systemUTC();
-  private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   private final SignalNames names;
   private final Map<DefinitionName, Integer> inputs;
@@ -67,6 +62,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
   private final SchemaPrefetch schemas;
   private final SignalTypes types;
   private final SignalEpochs epochs;
+  private final FirstLoadCheck firstLoad;
   private final ResultSink sink;
   private final StreamsLoop loop;
   private final SignalMeters meters;
@@ -82,9 +78,6 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
   private volatile List<String> historyWarnings = List.of();
   private volatile Inheritance inheritance = Inheritance.NONE;
 
-  /** Why the results must not be served although the application runs; empty if they may. */
-  private volatile String refusal = "";
-
   /** Empty while the time is unknown, because an input is still being built. */
   private volatile Optional<TopicClock> clock = Optional.empty();
 
@@ -94,9 +87,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
   private Topics topics;
   private SourceWatcher sources;
   private List<TopicPartition> results;
-  private Optional<FlowBarrier> firstLoad = Optional.empty();
   private boolean markedComplete;
-  private long recheckAt = System.nanoTime();
 
   private SignalRun(
       RunnableGeneration generation,
@@ -124,6 +115,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
     this.schemas = new SchemaPrefetch(plan);
     this.types = new SignalTypes(generation, context, counts::all);
     this.epochs = new SignalEpochs(generation, names, context);
+    this.firstLoad = new FirstLoadCheck(names, inputs, context);
     this.loop = new StreamsLoop(names.application(), this, context);
     this.meters = new SignalMeters(names, context);
     this.sink =
@@ -188,7 +180,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
     }
     topics = opened;
     sources = new SourceWatcher(opened, plan, needed, CLOCK);
-    firstLoad = Optional.empty();
+    firstLoad.restart();
     markedComplete = false;
     clock = Optional.empty();
     environment.update(opened);
@@ -270,33 +262,9 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
     return time.begun();
   }
 
-  /**
-   * Lets the results be served once the timers and sweeps of the first load have written theirs,
-   * unless they lack some that the serving generation has.
-   */
   private void markComplete() throws ExecutionException, InterruptedException {
     // Without events the clock passes before the application runs, which would serve with an error.
-    if (!loop.problem().isEmpty() || System.nanoTime() - recheckAt < 0) {
-      return;
-    }
-    if (firstLoad.isEmpty()) {
-      var flow = FlowContext.of(context, topics);
-      var stages = new SignalStages(flow).own(names, plan.spec(), plan.retraction(), inputs);
-      firstLoad = Optional.of(new FlowBarrier(flow, CLOCK, stages));
-    }
-    try {
-      if (!firstLoad.get().step()) {
-        return;
-      }
-      refusal = inheritance.inherits() ? "" : findRefusal().orElse("");
-    } catch (ByssusClientException e) {
-      refusal =
-          "failed to check whether this generation is missing events, so it does not serve reads"
-              + " yet: "
-              + e.getMessage();
-    }
-    recheckAt = System.nanoTime() + RECHECK_NANOS;
-    if (refusal.isEmpty()) {
+    if (loop.problem().isEmpty() && firstLoad.passes(plan, inheritance, topics)) {
       epochs
           .loop()
           .ifPresentOrElse(
@@ -304,16 +272,6 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
               () -> ResultTopics.endBeginning(context.kafka(), results));
       markedComplete = true;
     }
-  }
-
-  private Optional<String> findRefusal() {
-    DefinitionDescription definition =
-        context.client().definitions().get(names.definition().kind(), names.definition().name());
-    return definition
-        .serving()
-        .filter(serving -> serving.number() != names.generation())
-        .map(serving -> new LostEvents(topics, context, CLOCK, definition, serving, inputs))
-        .flatMap(lost -> lost.refusal(plan.spec()));
   }
 
   private String problem() {
@@ -333,7 +291,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
     String problem = problem();
     PartStatus.Builder events =
         StreamsLoop.part("events", Role.INPUT, problem)
-            .setError(problem.isEmpty() ? refusal : problem)
+            .setError(problem.isEmpty() ? firstLoad.refusal() : problem)
             .setProgress(progress)
             .setRecords(counts.all())
             .setLagRecords(meters.lag())

@@ -68,7 +68,7 @@ final class LatestResultsTest {
   @Test
   void aHeldResultPrecedesThoseAfterTheSettingIsRemoved() {
     try (var run = start("Aggregate", "over: [all]")) {
-      run.reach(BEGIN_MS);
+      run.reach(BEGIN_MS + 1_000);
       add(run, "a", 0);
       add(run, "a", 0);
       latest = false;

@@ -1,0 +1,85 @@
+package io.byssus.signals.run;
+
+import io.byssus.client.ByssusClientException;
+import io.byssus.client.definitions.DefinitionDescription;
+import io.byssus.definitions.DefinitionName;
+import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.runtime.kafka.Topics;
+import io.byssus.signals.spec.EventSpec;
+import io.byssus.signals.topology.SignalPlan;
+import io.byssus.tables.flow.FlowBarrier;
+import io.byssus.tables.flow.FlowContext;
+import java.time.Clock;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Decides whether a generation's results may be served: the timers and sweeps of the first load
+ * have written theirs, and they lack none that the serving generation has. For one thread, except
+ * for {@link #refusal}.
+ */
+final class FirstLoadCheck {
+  private static final Clock CLOCK = Clock.systemUTC();
+  private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+  private final SignalNames names;
+  private final Map<DefinitionName, Integer> inputs;
+  private final ReplayerContext context;
+  private volatile String refusal = "";
+  private Optional<FlowBarrier> barrier = Optional.empty();
+  private long recheckAt = System.nanoTime();
+
+  FirstLoadCheck(SignalNames names, Map<DefinitionName, Integer> inputs, ReplayerContext context) {
+    this.names = names;
+    this.inputs = inputs;
+    this.context = context;
+  }
+
+  /** Call it for each start of the application. */
+  void restart() {
+    barrier = Optional.empty();
+  }
+
+  /** Why the results must not be served although the application runs; empty if they may. */
+  String refusal() {
+    return refusal;
+  }
+
+  /** Checks once, without waiting. */
+  boolean passes(SignalPlan plan, Inheritance inheritance, Topics topics)
+      throws ExecutionException, InterruptedException {
+    if (System.nanoTime() - recheckAt < 0) {
+      return false;
+    }
+    if (barrier.isEmpty()) {
+      var flow = FlowContext.of(context, topics);
+      var stages = new SignalStages(flow).own(names, plan.spec(), plan.retraction(), inputs);
+      barrier = Optional.of(new FlowBarrier(flow, CLOCK, stages));
+    }
+    try {
+      if (!barrier.get().step()) {
+        return false;
+      }
+      refusal = inheritance.inherits() ? "" : findRefusal(plan.spec(), topics).orElse("");
+    } catch (ByssusClientException e) {
+      refusal =
+          "failed to check whether this generation is missing events, so it does not serve reads"
+              + " yet: "
+              + e.getMessage();
+    }
+    recheckAt = System.nanoTime() + RECHECK_NANOS;
+    return refusal.isEmpty();
+  }
+
+  private Optional<String> findRefusal(EventSpec spec, Topics topics) {
+    DefinitionDescription definition =
+        context.client().definitions().get(names.definition().kind(), names.definition().name());
+    return definition
+        .serving()
+        .filter(serving -> serving.number() != names.generation())
+        .map(serving -> new LostEvents(topics, context, CLOCK, definition, serving, inputs))
+        .flatMap(lost -> lost.refusal(spec));
+  }
+}
