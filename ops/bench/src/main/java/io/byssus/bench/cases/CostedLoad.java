@@ -8,6 +8,7 @@ import io.byssus.runtime.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
@@ -46,18 +47,18 @@ final class CostedLoad implements Running {
         };
     long before = cpuNanos(servers);
     double rate = new ClosedLoop(timed, IN_FLIGHT).run(length);
-    awaitIdle();
+    awaitIdle(servers);
     cost =
         Optional.of(
             new Cost(
-                nanos.getValueAtPercentile(99) / 1e6,
+                OptionalDouble.of(nanos.getValueAtPercentile(99) / 1e6),
                 (cpuNanos(servers) - before) / 1e3 / nanos.getTotalCount(),
                 guarantee));
     return rate;
   }
 
   /** Deferred work, such as replication, counts for this system and must not slow the next one. */
-  private void awaitIdle() throws InterruptedException {
+  static void awaitIdle(List<ProcessHandle> servers) throws InterruptedException {
     for (int i = 0; i < MAX_IDLE_SAMPLES; i++) {
       long before = cpuNanos(servers);
       Await.pause(IDLE_SAMPLE);

@@ -35,7 +35,13 @@ final class ProcessUsage {
     }
   }
 
-  private static long cpuNanos(List<ProcessHandle> processes) throws IOException {
+  /** Whether this operating system has the files. */
+  static boolean isAvailable() {
+    return Files.exists(Path.of("/proc/self/schedstat"));
+  }
+
+  /** The CPU time so far, without that of the JIT compilers. */
+  static long cpuNanos(List<ProcessHandle> processes) throws IOException {
     long nanos = CostedLoad.cpuNanos(processes);
     for (ProcessHandle process : processes) {
       for (Path thread : threads(process)) {

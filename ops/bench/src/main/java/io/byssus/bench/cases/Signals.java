@@ -10,6 +10,7 @@ import io.byssus.bench.engine.Running;
 import io.byssus.bench.engine.Target;
 import io.byssus.bench.load.Operation;
 import io.byssus.bench.stage.AggregateReads;
+import io.byssus.bench.stage.EventFlow;
 import io.byssus.bench.stage.EventTopic;
 import io.byssus.bench.stage.ReadyProcess;
 import io.byssus.bench.stage.SignalCluster;
@@ -23,12 +24,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 
 /**
  * Events in a topic until their signals can be read from a namespace, against the same job written
- * for Kafka Streams until its results can be read from a topic. Also sessions, joins and
- * aggregates, and one busy key against many ordinary ones.
+ * for Kafka Streams until its results can be read from a topic. Also the reads of aggregates, and
+ * one busy key against many ordinary ones. See also {@link FlinkCases}.
  */
 final class Signals {
   private static final int BATCH = 200_000;
@@ -62,88 +64,67 @@ final class Signals {
   }
 
   static List<BenchCase> on(Stage stage) {
-    Signals signals = new Signals(stage);
+    var cases = new Signals(stage);
+    var flink = new FlinkCases(stage);
+    var bare = new Contender("bare Kafka Streams into a topic", cases::bare);
+    return Stream.of(
+            List.of(flink.signals(new Ceiling(bare, Target.atLeast(0.5)))),
+            cases.latencyAndBusyKeys(),
+            flink.stateful(),
+            cases.aggregates())
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  private List<BenchCase> latencyAndBusyKeys() {
     return List.of(
-        new BenchCase(
-            "signals",
-            "throughput of 130-byte events, from writing them to Kafka until their signals are"
-                + " readable",
-            "events/s",
-            new Contender("a signal in a namespace", signals::served),
-            List.of(
-                new Ceiling(
-                    new Contender("bare Kafka Streams into a topic", signals::bare),
-                    Target.atLeast(0.5))),
-            RATES),
         new BenchCase(
             "signal-to-readable",
             "p99 latency from writing an event until its signal is readable, at half of the peak"
                 + " throughput",
             "ms",
-            new Contender("a signal in a namespace", signals::probed),
+            new Contender("a signal in a namespace", this::probed),
             List.of(
                 new Ceiling(
                     new Contender("half a second", () -> length -> MAX_P99_MILLIS),
                     Target.atMost(1))),
             LATENCIES),
-        signals.busy("busy-session", Computation.SESSION),
-        signals.busy("busy-join", Computation.JOIN),
+        busy("busy-session", Computation.SESSION),
+        busy("busy-join", Computation.JOIN),
         new BenchCase(
             "busy-changelog",
             "bytes written to the Kafka Streams changelog per event, for a user session that"
                 + " already has a million events",
             "bytes",
-            new Contender("one user", () -> signals.changelog(1)),
+            new Contender("one user", () -> changelog(1)),
             List.of(
-                new Ceiling(
-                    new Contender(ORDINARY, () -> signals.changelog(KEYS)), Target.atMost(1.5))),
-            SIZES),
-        signals.stateful(
-            "sessions",
-            "throughput of events aggregated into user sessions (a sum, a distinct count and the"
-                + " last values)",
-            Computation.SESSION,
-            0.4),
-        signals.stateful(
-            "joins",
-            "throughput of events that are each joined with the latest matching event of a second"
-                + " topic",
-            Computation.JOIN,
-            0.35),
-        new BenchCase(
-            "windows",
-            "throughput of events aggregated over three trailing windows, with the values of the"
-                + " case sessions, measured until all results are readable",
-            "events/s",
-            new Contender("three windows", () -> signals.rate(Computation.WINDOWS, KEYS)),
-            List.of(
-                new Ceiling(
-                    new Contender("sessions", () -> signals.rate(Computation.SESSION, KEYS)),
-                    Target.atLeast(1))),
-            STATE),
+                new Ceiling(new Contender(ORDINARY, () -> changelog(KEYS)), Target.atMost(1.5))),
+            SIZES));
+  }
+
+  private List<BenchCase> aggregates() {
+    return List.of(
         new BenchCase(
             "large-group",
             "throughput of rows that a signal adds to a table, until an aggregate over that table"
                 + " includes them",
             "rows/s",
-            new Contender("a group of a million rows", () -> signals.rate(Computation.GROUPS, 1)),
+            new Contender("a group of a million rows", () -> rate(Computation.GROUPS, 1)),
             List.of(
                 new Ceiling(
-                    new Contender(
-                        "groups of ten rows", () -> signals.rate(Computation.GROUPS, KEYS)),
+                    new Contender("groups of ten rows", () -> rate(Computation.GROUPS, KEYS)),
                     Target.atLeast(0.67))),
             STATE),
-        signals.reading("values", "GetValues", AggregateReads::values),
-        signals.reading("signal-query", "a signal query", AggregateReads::query),
+        reading("values", "GetValues", AggregateReads::values),
+        reading("signal-query", "a signal query", AggregateReads::query),
         new BenchCase(
             "training-set",
             "time that 'signals values --labels' takes with a heap of 128 MiB",
             "s",
-            new Contender("200,000 labels", () -> signals.training(10 * LABELS)),
+            new Contender("200,000 labels", () -> training(10 * LABELS)),
             List.of(
                 new Ceiling(
-                    new Contender("20,000 labels", () -> signals.training(LABELS)),
-                    Target.atMost(12))),
+                    new Contender("20,000 labels", () -> training(LABELS)), Target.atMost(12))),
             SIZES));
   }
 
@@ -170,18 +151,6 @@ final class Signals {
     return Running.of(length -> reads.trainingSeconds(stage.newFolder("labels"), labels), reads);
   }
 
-  private BenchCase stateful(String name, String measured, Computation computation, double target) {
-    return new BenchCase(
-        name,
-        measured + ", measured until all results are readable",
-        "events/s",
-        new Contender(ORDINARY, () -> rate(computation, KEYS)),
-        List.of(
-            new Ceiling(
-                new Contender("a signal in a namespace", this::served), Target.atLeast(target))),
-        RATES);
-  }
-
   private BenchCase busy(String name, Computation computation) {
     return new BenchCase(
         name,
@@ -197,7 +166,7 @@ final class Signals {
 
   private Running rate(Computation computation, int keys) throws Exception {
     StatefulDefinition definition = withHistory(computation, keys);
-    return length -> eventsPerSecond(definition.events(), definition::awaitReadable, length);
+    return length -> eventsPerSecond(definition.flow(), length);
   }
 
   private Running changelog(int keys) throws Exception {
@@ -207,13 +176,13 @@ final class Signals {
 
   /** Loading the history also warms up the JVMs. */
   private StatefulDefinition withHistory(Computation computation, int keys) throws Exception {
-    StatefulDefinition definition = stage.signals().stateful(computation, keys);
+    StatefulDefinition definition = stage.signals().stateful(computation, keys, false);
     int history = keys == 1 ? BUSY_HISTORY : ORDINARY_HISTORY;
-    while (definition.events().count() < history) {
-      double rate = eventsPerSecond(definition.events(), definition::awaitReadable, Duration.ZERO);
+    while (definition.flow().events().count() < history) {
+      double rate = eventsPerSecond(definition.flow(), Duration.ZERO);
       stage.report(
           "loaded %d of %d events, at %.0f events/s"
-              .formatted(definition.events().count(), history, rate));
+              .formatted(definition.flow().events().count(), history, rate));
     }
     return definition;
   }
@@ -222,6 +191,10 @@ final class Signals {
   private interface Arrival {
     /** Waits until those of so many events can be. */
     void await(long events) throws Exception;
+  }
+
+  private static double eventsPerSecond(EventFlow flow, Duration length) throws Exception {
+    return eventsPerSecond(flow.events(), flow::awaitReadable, length);
   }
 
   private static double eventsPerSecond(EventTopic events, Arrival arrival, Duration length)
@@ -233,11 +206,6 @@ final class Signals {
           return BATCH;
         },
         length);
-  }
-
-  private Running served() throws Exception {
-    SignalCluster cluster = stage.signals();
-    return length -> eventsPerSecond(cluster.events(), cluster::awaitReadable, length);
   }
 
   private Running bare() throws Exception {
@@ -266,9 +234,8 @@ final class Signals {
 
   private Running probed() throws Exception {
     SignalCluster cluster = stage.signals();
-    eventsPerSecond(cluster.events(), cluster::awaitReadable, Duration.ZERO);
-    double half =
-        eventsPerSecond(cluster.events(), cluster::awaitReadable, Duration.ofSeconds(5)) / 2;
+    eventsPerSecond(cluster.flow(), Duration.ZERO);
+    double half = eventsPerSecond(cluster.flow(), Duration.ofSeconds(5)) / 2;
     return length -> p99(cluster, half, length);
   }
 

@@ -47,6 +47,11 @@ import picocli.CommandLine.Option;
           + " records for 10 minutes. The case replay uses 5 million records, or 1 million with"
           + " --quick.",
       "",
+      "The cases signals, sessions, sessions-latest, joins, windows and windows-latest compare"
+          + " Byssus with Flink, which 'ops/install-test-programs flink' installs. Together they"
+          + " take about 15 minutes. With fewer --records, they use at most that many events at a"
+          + " time.",
+      "",
       "The cases idle-backup, new-replica and write-during-snapshot also run only if you select"
           + " them. The last two share a cluster with 10 million records, each overwritten three"
           + " times, which needs about 15 GB of disk.",

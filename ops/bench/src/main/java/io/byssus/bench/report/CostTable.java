@@ -43,7 +43,7 @@ public final class CostTable {
         result.name(),
         system,
         Figure.of(rate.median()),
-        Figure.of(cost.p99Millis()),
+        cost.p99Millis().isPresent() ? Figure.of(cost.p99Millis().getAsDouble()) : "–",
         Figure.of(cost.cpuMicros()),
         cost.guarantee());
   }

@@ -89,9 +89,8 @@ public final class JsonReport {
   }
 
   private static void put(ObjectNode json, Cost cost) {
-    json.put("p99_millis", cost.p99Millis())
-        .put("cpu_micros", cost.cpuMicros())
-        .put("guarantee", cost.guarantee());
+    cost.p99Millis().ifPresent(millis -> json.put("p99_millis", millis));
+    json.put("cpu_micros", cost.cpuMicros()).put("guarantee", cost.guarantee());
   }
 
   private static String status(CaseResult row) {

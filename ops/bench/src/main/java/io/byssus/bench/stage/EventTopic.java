@@ -44,6 +44,11 @@ public final class EventTopic implements AutoCloseable {
             .producer("bench-events", Map.of("linger.ms", 2, "batch.size", 1 << 17));
   }
 
+  /** Creates an empty topic for the same events. */
+  EventTopic copy(String bootstrap, String newName) {
+    return new EventTopic(bootstrap, newName, events);
+  }
+
   /** Creates a topic with as many partitions. */
   public static void create(String bootstrap, String topic) {
     try (Topics topics = new KafkaClients(bootstrap).topics("bench")) {

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
@@ -93,6 +94,22 @@ final class ReplayerCluster implements AutoCloseable {
 
   ClusterProcesses processes() {
     return processes;
+  }
+
+  List<ProcessHandle> handles() {
+    return handles(processes.nodes());
+  }
+
+  private List<ProcessHandle> handles(Collection<String> nodes) {
+    return nodes.stream()
+        .map(node -> ProcessHandle.of(processes.process(node).pid()).orElseThrow())
+        .toList();
+  }
+
+  List<ProcessHandle> handlesWithoutReplayer() {
+    List<String> nodes = new ArrayList<>(processes.nodes());
+    nodes.removeAll(processes.nodes(NodeRole.REPLAYER));
+    return handles(nodes);
   }
 
   /** The address of a dispatcher. */

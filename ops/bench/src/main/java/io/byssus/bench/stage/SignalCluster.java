@@ -9,15 +9,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.TimeoutException;
-import java.util.stream.LongStream;
 
 /**
  * A cluster with a replayer that computes a signal from a topic of events, and others on demand.
  */
 public final class SignalCluster implements AutoCloseable {
   private static final int REPLAYER_HEAP = 512;
-  private static final int LAST_EVENTS = 200;
   private static final String DEFINITION =
       """
       apiVersion: byssus/v1
@@ -38,11 +35,20 @@ public final class SignalCluster implements AutoCloseable {
   private final EventTopic events;
   private final Namespace pages;
   private final Map<String, StatefulDefinition> stateful = new HashMap<>();
+  private final EventFlow flow;
+  private Flink flink;
 
   private SignalCluster(ReplayerCluster cluster) throws Exception {
     this.cluster = cluster;
     this.events = cluster.add(new EventTopic(cluster.kafka()));
     this.pages = cluster.client().namespace("pages");
+    this.flow =
+        new EventFlow(
+            cluster,
+            "SIGNAL",
+            "pages",
+            events,
+            List.of(new EventFlow.Table("", SignalCluster::key)));
     cluster.serve("Signal", "pages", 1, DEFINITION);
   }
 
@@ -56,12 +62,17 @@ public final class SignalCluster implements AutoCloseable {
     return JvmShape.longLived(REPLAYER_HEAP);
   }
 
-  /** The definition for a number of keys, with the events that earlier cases have written. */
-  public StatefulDefinition stateful(StatefulDefinition.Computation computation, int keys)
-      throws Exception {
-    String name = computation.name().toLowerCase(Locale.ROOT) + "-" + keys;
+  /**
+   * The definition for a number of keys, with the events that earlier cases have written.
+   *
+   * @param latest whether it sets {@code publish: latest}
+   */
+  public StatefulDefinition stateful(
+      StatefulDefinition.Computation computation, int keys, boolean latest) throws Exception {
+    String name =
+        computation.name().toLowerCase(Locale.ROOT) + "-" + keys + (latest ? "-latest" : "");
     if (!stateful.containsKey(name)) {
-      stateful.put(name, new StatefulDefinition(cluster, name, computation, keys));
+      stateful.put(name, new StatefulDefinition(cluster, name, computation, keys, latest));
     }
     return stateful.get(name);
   }
@@ -89,13 +100,17 @@ public final class SignalCluster implements AutoCloseable {
     return events;
   }
 
-  /** Waits until the signals of the last of so many events can be read: of users in every shard. */
-  public void awaitReadable(long count) throws InterruptedException, TimeoutException {
-    List<Key> last =
-        LongStream.range(Math.max(0, count - LAST_EVENTS), count)
-            .mapToObj(SignalCluster::key)
-            .toList();
-    cluster.awaitReadable(pages, last);
+  /** The signal's events and results. */
+  public EventFlow flow() {
+    return flow;
+  }
+
+  /** Starts Flink beside the cluster, unless it runs. */
+  public Flink flink(Stage stage) throws Exception {
+    if (flink == null) {
+      flink = cluster.add(new Flink(cluster, stage.newFolder("flink")));
+    }
+    return flink;
   }
 
   /** Whether the signal of an event can be read. */

@@ -1,24 +1,21 @@
 package io.byssus.bench.stage;
 
+import io.byssus.bench.stage.EventFlow.Table;
 import io.byssus.client.Key;
-import io.byssus.client.signals.SignalQuery;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.TopicReader;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.spec.SignalKey;
 import java.time.Clock;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongFunction;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import org.apache.kafka.common.TopicPartition;
 
 /** Sessions, an aggregate or a join on a {@link SignalCluster}, for one key or for many. */
 public final class StatefulDefinition {
-  private static final int LAST_EVENTS = 200;
   private static final int EVENTS_PER_MILLI = 50;
   private static final int MAX_SENT = 1_000;
   private static final int SMALL_GROUP = 10;
@@ -71,6 +68,7 @@ public final class StatefulDefinition {
   private final Computation computation;
   private final int keys;
   private final EventTopic events;
+  private final EventFlow flow;
   private final long beginMs = Clock.systemUTC().millis();
 
   /**
@@ -78,22 +76,28 @@ public final class StatefulDefinition {
    *
    * @param keys among how many users (sessions) or listings (join) the events are divided
    */
-  StatefulDefinition(ReplayerCluster cluster, String name, Computation computation, int keys)
+  StatefulDefinition(
+      ReplayerCluster cluster, String name, Computation computation, int keys, boolean latest)
       throws Exception {
     this.cluster = cluster;
     this.name = name;
     this.computation = computation;
     this.keys = keys;
     this.events = cluster.add(new EventTopic(cluster.kafka(), name, this::event));
-    String joined = name + "-listings";
+    this.flow = new EventFlow(cluster, computation.name(), name, events, tables());
+    String joined = listings(name);
     EventTopic.create(cluster.kafka(), joined);
     cluster.serve(
         computation.kind,
         name,
         1,
-        "{apiVersion: byssus/v1, kind: %s, metadata: {name: %s}, spec: {partitions: 4, topic: %s, id: event.id, %s}}"
+        "{apiVersion: byssus/v1, kind: %s, metadata: {name: %s}, spec: {partitions: 4, topic: %s, id: event.id, %s%s}}"
             .formatted(
-                computation.kind, name, name, computation.settings.replace("LISTINGS", joined)));
+                computation.kind,
+                name,
+                name,
+                latest ? "publish: latest, " : "",
+                computation.settings.replace("LISTINGS", joined)));
     if (computation == Computation.GROUPS) {
       cluster.serve("Aggregate", name + "-totals", 1, TOTALS.formatted(name));
     }
@@ -104,11 +108,6 @@ public final class StatefulDefinition {
               .toList();
       cluster.client().signals().send(joined, listings);
     }
-  }
-
-  /** The topic of the events. */
-  public EventTopic events() {
-    return events;
   }
 
   private String event(long number) {
@@ -137,49 +136,37 @@ public final class StatefulDefinition {
     return beginMs + number / EVENTS_PER_MILLI;
   }
 
-  /** Waits until the results of the last of {@code count} events can be read. */
-  public void awaitReadable(long count) throws Exception {
-    if (computation == Computation.JOIN) {
-      List<Key> last =
-          LongStream.range(count - LAST_EVENTS, count)
-              .mapToObj(number -> Key.of(user(number), SignalKey.at(timeMs(number), "" + number)))
-              .toList();
-      cluster.awaitReadable(cluster.client().namespace(name), last);
-      return;
-    }
-    if (computation == Computation.WINDOWS) {
-      awaitValues(name, count, this::user, "\"count_30d\":" + count / keys + ",");
-      return;
-    }
-    if (computation == Computation.GROUPS) {
-      String rows = "\"count\":" + (keys == 1 ? count : SMALL_GROUP) + ",";
-      awaitValues(name + "-totals", count, number -> "" + listing(number), rows);
-      return;
-    }
-    // Events are written in multiples of the number of keys, so all sessions have the same count.
-    List<String> users =
-        LongStream.range(count - LAST_EVENTS, count).mapToObj(this::user).distinct().toList();
-    List<String> missing = new ArrayList<>(users);
-    String complete = "\"count\":" + count / keys + ",";
-    ReplayerCluster.await(
-        () -> {
-          cluster.client().signals().query(SignalQuery.of(List.of(name), missing)).stream()
-              .filter(user -> user.signals().stream().anyMatch(s -> s.value().contains(complete)))
-              .forEach(user -> missing.remove(user.user()));
-          return missing.isEmpty();
-        },
-        "the user sessions to include all of the benchmark's events");
+  /** Its events and results. */
+  public EventFlow flow() {
+    return flow;
   }
 
-  private void awaitValues(String aggregate, long count, LongFunction<String> key, String complete)
-      throws Exception {
-    List<String> last =
-        LongStream.range(count - LAST_EVENTS, count).mapToObj(key).distinct().toList();
-    ReplayerCluster.await(
-        () ->
-            cluster.client().signals().values(List.of(aggregate), last).stream()
-                .allMatch(one -> one.values().contains(complete)),
-        "the aggregate to include all of the benchmark's events");
+  static String listings(String definition) {
+    return definition + "-listings";
+  }
+
+  /** Events are written in multiples of the number of keys, so all keys have the same count. */
+  private List<Table> tables() {
+    LongFunction<Key> event = n -> Key.of(user(n), SignalKey.at(timeMs(n), "" + n));
+    return switch (computation) {
+      case JOIN -> List.of(new Table("", event));
+      case SESSION ->
+          List.of(
+              new Table(
+                  "",
+                  n -> Key.of(user(n), SignalKey.time(timeMs(n % keys))),
+                  count -> "\"count\":" + count / keys + ","));
+      case WINDOWS ->
+          List.of(
+              new Table("", n -> Key.of(user(n)), count -> "\"count_30d\":" + count / keys + ","),
+              new Table("-items", event));
+      case GROUPS ->
+          List.of(
+              new Table(
+                  "-totals",
+                  n -> Key.of("" + listing(n)),
+                  count -> "\"count\":" + (keys == 1 ? count : SMALL_GROUP) + ","));
+    };
   }
 
   /** The reads of a definition with {@link Computation#WINDOWS}. */
@@ -199,8 +186,7 @@ public final class StatefulDefinition {
               .flatMap(topic -> topics.partitions(topic).stream())
               .toList();
       Map<TopicPartition, Long> before = topics.ends(changelogs);
-      events.write(count);
-      awaitReadable(events.count());
+      flow.process(count);
       LongAdder bytes = new LongAdder();
       reader.read(
           before,
