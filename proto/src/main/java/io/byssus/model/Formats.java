@@ -89,6 +89,9 @@ public final class Formats {
   /** The first format in which a log record can hold several writes. */
   public static final int WRITE_BLOCKS = 5;
 
+  /** The first format in which definitions read the topics of other Kafka clusters. */
+  public static final int KAFKA_SOURCES = 5;
+
   /** The highest format that this release reads, and writes once the cluster has reached it. */
   public static final int HIGHEST = 5;
 

@@ -29,6 +29,8 @@ public enum FaultPoint {
   /** A definition changes its number of threads at every Nth check, whether it lags or not. */
   THREAD_CHURN,
 
+  /** Timers ignore how far the copy of another cluster's topic is. */
+  IGNORE_COPY_TIME,
   /** Kafka Connect is slow to accept the records that a change source has polled. */
   SLOW_CONSUMER;
 

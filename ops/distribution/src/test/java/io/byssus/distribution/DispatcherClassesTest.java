@@ -95,6 +95,7 @@ class DispatcherClassesTest {
             "Aggregate",
             "ChangeSource",
             "Connector",
+            "KafkaSource",
             "MergeQueue",
             "Segment",
             "Session",

@@ -30,6 +30,7 @@ final class DefinitionEndpointsTest {
           Sink | view: v, webhook: {url: 'https://h/token', secretFile: k} | -> webhook h:443
           View | from: s, table: a.b, joins: [{from: t, one: c.d, by: e}] | table s:a.b, table t:c.d ->
           Signal | signal: s, join: {topic: t, latest: true} | topic t ->
+          KafkaSource | addresses: ['a:1', 'b:2'], topics: [t, u] | kafka a:1 -> topic x/t, topic x/u
           Session | gap: 1m, sources: [{topic: t}, {topic: u}] | topic t, topic u ->
           MergeQueue | repository: 'https://u:secret@g/r', checks: [{name: ci}] | -> repository https://***@g/r
           """)

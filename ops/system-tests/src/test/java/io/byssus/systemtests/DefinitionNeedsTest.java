@@ -43,6 +43,10 @@ final class DefinitionNeedsTest {
           Session | gap: 1m, sources: [{topic: t}, {topic: u}], schemaRegistry: {url: 'https://r', user: u, passwordFile: pw} | manage namespace/x, read topic/t, read secret/pw@r:443, read topic/u
           MergeQueue | repository: 'https://g/r', checks: [{name: ci}] | manage namespace/x-checks
           Connector | class: Any | manage cluster
+          KafkaSource | addresses: ['a:1', 'B:2'], topics: [t] | write address/a:1, write address/b:2
+          KafkaSource | addresses: ['a:1'], topics: [t], tls: {certificateFile: ca}, clientKeyFile: key, sasl: {mechanism: plain, user: u, passwordFile: pw} | read secret/pw@a:1, read secret/ca@a:1, read secret/key@a:1
+          KafkaSource | addresses: ['a:1'], topics: [t], tls: {}, clientKeyFile: key | read secret/key@a:1
+          Signal | topic: web/t | manage namespace/x, read topic/web/t
           """)
   void aDefinitionNeedsEverythingThatItUses(String kind, String spec, String expected) {
     assertEquals(expected, needs(DefinitionKinds.byName().get(kind), spec));

@@ -126,6 +126,7 @@ public final class OffsetBackup {
       identify(topics, assigned);
       Map<String, Saved> saved = read(topics);
       saved.forEach((key, value) -> warnings.load(key, value.offset()));
+      checkRecreated(group.groupId(), assigned, saved);
       ListOffsetsResult earliest =
           topics
               .admin()
@@ -172,6 +173,18 @@ public final class OffsetBackup {
     if (!differing.isEmpty()) {
       commit(differing, group);
     }
+  }
+
+  /** Stores the ids of event topics, and a warning for each that has replaced another. */
+  private void checkRecreated(
+      String group, Collection<TopicPartition> assigned, Map<String, Saved> saved) {
+    Map<String, Uuid> ids = new HashMap<>();
+    assigned.forEach(partition -> ids.put(partition.topic(), topicIds.get(partition)));
+    ids.keySet().removeIf(name -> Topics.isInternal(clusterName, name));
+    ids.forEach(
+        (name, id) ->
+            StoredWarnings.keysForTopic(saved, group, name, id, CLOCK.millis())
+                .forEach(key -> store(key, new OffsetAndMetadata(0))));
   }
 
   /** A partition that stays assigned keeps its id, since its position belongs to that topic. */

@@ -1,6 +1,7 @@
 package io.byssus.replayer;
 
 import io.byssus.clustermap.health.SkippedChanges;
+import io.byssus.replayer.OffsetBackup.Saved;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -8,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.Uuid;
 
 /**
  * The warnings about skipped changes in the topic of an {@link OffsetBackup}. Earlier releases
@@ -16,6 +18,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
  * <pre>
  * #gap GROUP TOPIC-PARTITION START    END FOUND_MS    offsets that Kafka deleted unread
  * #skipped FROM_MS TO_MS REASON       0               any other {@link SkippedChanges}
+ * #topic GROUP TOPIC TOPIC_ID         0               an event topic that was assigned to the group
  * </pre>
  */
 final class StoredWarnings {
@@ -23,6 +26,7 @@ final class StoredWarnings {
   private static final String GAP = "#gap ";
 
   private static final String SKIPPED = "#skipped ";
+  private static final String TOPIC = "#topic ";
 
   private final Map<String, Gap> gaps = new ConcurrentHashMap<>();
   private final Map<String, SkippedChanges> periods = new ConcurrentHashMap<>();
@@ -50,6 +54,37 @@ final class StoredWarnings {
 
   static String key(SkippedChanges period) {
     return SKIPPED + period.fromMs() + " " + period.toMs() + " " + period.reason();
+  }
+
+  /**
+   * The keys to store, in order, when an event topic is assigned to a group: a warning if the group
+   * has had another topic of that name, and the topic's id. Empty if the id is stored already.
+   *
+   * @param saved the records of the backup. The keys of offsets have ids too
+   */
+  static List<String> keysForTopic(
+      Map<String, Saved> saved, String group, String topic, Uuid id, long nowMs) {
+    String prefix = group + " " + topic + " ";
+    List<String> known =
+        saved.keySet().stream()
+            .filter(key -> key.startsWith(prefix) || key.startsWith(TOPIC + prefix))
+            .toList();
+    if (known.stream().anyMatch(key -> key.contains(prefix + id))) {
+      return List.of();
+    }
+    List<String> keys = new ArrayList<>();
+    if (!known.isEmpty()) {
+      keys.add(
+          key(
+              new SkippedChanges(
+                  0,
+                  nowMs,
+                  ("topic %s was deleted and created again. The new topic is read from its start,"
+                          + " but unread events of the old one are lost")
+                      .formatted(topic))));
+    }
+    keys.add(TOPIC + prefix + id);
+    return keys;
   }
 
   /** Adds a record of the topic, if it is a warning. */

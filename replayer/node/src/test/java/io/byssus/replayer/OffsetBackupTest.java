@@ -194,6 +194,26 @@ final class OffsetBackupTest {
   }
 
   @Test
+  void aTopicThatWasCreatedAgainIsReportedOnceAlthoughNothingWasCommitted() {
+    fill("unread");
+    try (var member = new Member("unread")) {
+      assertEquals(List.of(), member.backup.warnings());
+    }
+    topics.delete("unread"::equals);
+    Awaitility.await().until(() -> topics.describe("unread").isEmpty());
+    fill("unread");
+    List<String> first;
+    try (var member = new Member("unread")) {
+      first = member.backup.warnings();
+      assertTrue(
+          first.toString().contains("topic unread was deleted and created again"), first::toString);
+    }
+    try (var member = new Member("unread")) {
+      assertEquals(first, member.backup.warnings());
+    }
+  }
+
+  @Test
   void aPositionThatOutlivedItsTopicIsNotAppliedToTheNewOne() {
     fill("swapped");
     try (var member = new Member("swapped")) {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
@@ -46,6 +47,11 @@ public final class TopicClock {
 
   private int stage;
   private long asked;
+
+  /** The time that the current round gives to the partitions; 0 if it gives none. */
+  private long roundMs;
+
+  private LongSupplier limit = () -> Long.MAX_VALUE;
   private final Map<TopicPartition, Long> left;
 
   /**
@@ -103,7 +109,19 @@ public final class TopicClock {
     this.stages = List.copyOf(stages);
     this.topic = stages.get(stages.size() - 1).partitions().get(0).topic();
     this.asked = clock.millis();
+    this.roundMs = asked;
     this.left = new HashMap<>(first);
+  }
+
+  /**
+   * Keeps the time at or before that of a source which lags. Call it before the first step.
+   *
+   * @param sourceMs the time before which the topics have all their input; 0 if it is unknown. Each
+   *     round reads it before any offset
+   */
+  public TopicClock limitedBy(LongSupplier sourceMs) {
+    limit = sourceMs;
+    return this;
   }
 
   /** The time of a partition of the last topic; the smallest number while nobody knows. */
@@ -152,6 +170,7 @@ public final class TopicClock {
       if (left.isEmpty()) {
         if (stage == 0) {
           asked = clock.millis();
+          roundMs = Math.min(asked, limit.getAsLong());
         }
         List<TopicPartition> partitions = stages.get(stage).partitions();
         if (!ends.keySet().containsAll(partitions)) {
@@ -171,8 +190,8 @@ public final class TopicClock {
         reached.forEach(partition -> known.put(partition, left.get(partition)));
         ends = Map.of();
       }
-      if (stage == stages.size() - 1) {
-        reached.forEach(done -> times.merge(done, asked, Math::max));
+      if (stage == stages.size() - 1 && roundMs != 0) {
+        reached.forEach(done -> times.merge(done, roundMs, Math::max));
       }
       left.keySet().removeAll(reached);
 

@@ -248,9 +248,8 @@ final class EventSourcesTest {
         client
             .definitions()
             .apply(
-                example("from-web")
-                    .replace("kafka.example.org:9092", remote.bootstrapServers())
-                    .replace("replication.factor: 3", "replication.factor: 1"));
+                Files.readString(Path.of("src/test/resources/connectors/mirror-maker.yaml"))
+                    .formatted(remote.bootstrapServers()));
         await()
             .untilAsserted(
                 () ->

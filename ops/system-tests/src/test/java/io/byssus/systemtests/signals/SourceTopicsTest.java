@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.client.ByssusClient;
 import io.byssus.client.RefusedException;
+import io.byssus.client.definitions.Freshness;
+import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.client.signals.Signal;
 import io.byssus.client.signals.SignalQuery;
 import io.byssus.cluster.LocalCluster;
@@ -19,6 +21,7 @@ import io.byssus.systemtests.Retryable;
 import io.byssus.testkit.FakeSchemaRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -68,12 +71,20 @@ final class SourceTopicsTest {
 
   /** A definition that reads the topic of its own name. */
   private static void apply(String kind, String name, String settings) {
+    apply(kind, name, name, settings);
+  }
+
+  private static GenerationDescription serving(String session) {
+    return client.definitions().get("Session", session).serving().orElseThrow();
+  }
+
+  private static void apply(String kind, String name, String topic, String settings) {
     client
         .definitions()
         .apply(
-            ("{apiVersion: byssus/v1, kind: %s, metadata: {name: %s}, spec: {topic: %2$s,"
+            ("{apiVersion: byssus/v1, kind: %s, metadata: {name: %s}, spec: {topic: %s,"
                     + " user: kafka.key, time: kafka.timestamp, partitions: 1, %s}}")
-                .formatted(kind, name, settings));
+                .formatted(kind, name, topic, settings));
   }
 
   private static void send(String topic, String user, int count, byte[] value) {
@@ -120,7 +131,14 @@ final class SourceTopicsTest {
     send("again", "ada", 5);
     send("again", "bob", 5);
     apply("Session", "again", "gap: 5s");
+    apply("Signal", "each", "again", "value: '1'");
+    client
+        .definitions()
+        .apply(
+            "{apiVersion: byssus/v1, kind: Session, metadata: {name: chained}, spec: {signal: each,"
+                + " gap: 5s, partitions: 1}}");
     awaitClosedSession("again", "ada", 5);
+    awaitClosedSession("chained", "ada", 5);
 
     // At once, so that the consumer's position is valid in the new topic.
     Topics.get(topics.admin().deleteTopics(List.of("again")).all(), "delete");
@@ -128,6 +146,21 @@ final class SourceTopicsTest {
     Topics.get(topics.admin().createTopics(List.of(fewerPartitions)).all(), "create");
     send("again", "cy", 20);
     awaitClosedSession("again", "cy", 20);
+    // Its clock and its freshness have the partitions and the offsets of the deleted topic.
+    awaitClosedSession("chained", "cy", 20);
+    Instant read = Instant.now();
+    await()
+        .until(
+            () ->
+                serving("chained")
+                    .freshness()
+                    .flatMap(Freshness::asOf)
+                    .filter(read::isBefore)
+                    .isPresent());
+    assertTrue(
+        serving("again").parts().toString().contains("unread events of the old one are lost"));
+    client.definitions().delete("Session", "chained");
+    client.definitions().delete("Signal", "each");
 
     apply("Session", "again", "gap: 6s");
     awaitError("Session", "again", "was deleted and created again");

@@ -1,10 +1,13 @@
 package io.byssus.replayer.freshness;
 
 import io.byssus.clustermap.Threads;
+import io.byssus.definitions.CopiedTopic;
+import io.byssus.definitions.family.CopyProgress;
 import io.byssus.definitions.family.Family;
 import io.byssus.definitions.family.MeasuredFlow;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.proto.definitions.v1.InputFreshness;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.internal.v1.FreshnessReport;
 import io.byssus.proto.internal.v1.GenerationReport;
@@ -16,6 +19,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -25,8 +29,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs the {@link Measurement}s of a replayer's generations, whether they are awake or asleep. The
@@ -35,6 +42,7 @@ import org.apache.kafka.common.errors.ApiException;
  * thread, and a pool for passes. Thread-safe.
  */
 public final class FreshnessLoop implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(FreshnessLoop.class);
   private static final Duration STEP = Duration.ofMillis(250);
   private static final Duration KAFKA_TIMEOUT = Duration.ofSeconds(10);
   private static final int PASS_THREADS = 4;
@@ -56,6 +64,13 @@ public final class FreshnessLoop implements AutoCloseable {
 
   /** Null until a flow is resolved. */
   private volatile Topics topics;
+
+  private volatile String clusterName;
+
+  /** By topic, the progress of the copies of other clusters' topics. */
+  private volatile Map<String, CopyProgress> copies = Map.of();
+
+  private long copiesInterval;
 
   /**
    * A generation that is placed on this replayer, and has finished its first build.
@@ -128,6 +143,7 @@ public final class FreshnessLoop implements AutoCloseable {
         generation.definition(),
         generation.inputs(),
         this::known,
+        this::copyTime,
         () -> resolve(one.subject),
         true);
   }
@@ -143,9 +159,31 @@ public final class FreshnessLoop implements AutoCloseable {
 
   private synchronized Topics topics(ReplayerContext context) {
     if (topics == null) {
+      clusterName = context.clusterName();
       topics = context.kafka().topics(context.clusterName(), KAFKA_TIMEOUT);
     }
     return topics;
+  }
+
+  private Optional<InputFreshness> copyTime(String topic) {
+    CopyProgress progress = copies.getOrDefault(topic, CopyProgress.UNKNOWN);
+    return CopiedTopic.ofCopy(clusterName, topic).map(of -> progress.freshness(of, clock.millis()));
+  }
+
+  /** Once for all rounds of an interval, and only if a generation reads a copy. */
+  private void readCopies(Collection<Measurement> all, long nowMs) {
+    long interval = nowMs / FreshnessReports.INTERVAL.toMillis();
+    if (interval != copiesInterval) {
+      copiesInterval = interval;
+      if (all.stream().anyMatch(one -> !one.copyTimes().isEmpty())) {
+        try {
+          copies = CopyProgress.read(topics, clusterName);
+        } catch (KafkaException e) {
+          // Their readers keep the earlier times, and the other generations are still measured.
+          log.warn("Failed to read the progress of Kafka sources: {}", e.getMessage());
+        }
+      }
+    }
   }
 
   private Meters newGauge(Hosted one) {
@@ -196,6 +234,7 @@ public final class FreshnessLoop implements AutoCloseable {
     long nowMs = clock.millis();
     Map<Integer, Measurement> all = new HashMap<>();
     hosted.forEach((number, one) -> one.measurement.ifPresent(found -> all.put(number, found)));
+    readCopies(all.values(), nowMs);
     List<Measurement> begun = new ArrayList<>();
     Set<String> inputs = new HashSet<>();
     for (Measurement measurement : all.values()) {

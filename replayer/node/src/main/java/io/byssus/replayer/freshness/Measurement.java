@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BinaryOperator;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -33,10 +35,13 @@ final class Measurement {
   private static final long INTERVAL_MILLIS = FreshnessReports.INTERVAL.toMillis();
   private static final long MIN_ROUND_MILLIS = INTERVAL_MILLIS / 2;
   private static final long MAX_RETRY_MILLIS = 10_000;
+  private static final Comparator<InputFreshness> BY_TIME =
+      Comparator.comparingLong(InputFreshness::getAsOfMs);
 
   private final DefinitionName definition;
   private final Map<DefinitionName, Integer> inputs;
   private final IntFunction<FreshnessReport> reports;
+  private final Function<String, Optional<InputFreshness>> copies;
   private final Supplier<MeasuredFlow> resolver;
   private final boolean rootsFirst;
 
@@ -78,6 +83,7 @@ final class Measurement {
    * Creates the measurement of a generation with some inputs.
    *
    * @param reports the latest report of a generation; the default instance if it has none
+   * @param copies the latest time of a topic that is the copy of another cluster's; does not block
    * @param resolver resolves the generation's flow, and may block
    * @param rootsFirst false only in the model test, which shows that the order matters
    */
@@ -85,11 +91,13 @@ final class Measurement {
       DefinitionName definition,
       Map<DefinitionName, Integer> inputs,
       IntFunction<FreshnessReport> reports,
+      Function<String, Optional<InputFreshness>> copies,
       Supplier<MeasuredFlow> resolver,
       boolean rootsFirst) {
     this.definition = definition;
     this.inputs = inputs;
     this.reports = reports;
+    this.copies = copies;
     this.resolver = resolver;
     this.rootsFirst = rootsFirst;
   }
@@ -136,8 +144,26 @@ final class Measurement {
 
   private Times takeTimes(long nowMs) {
     Map<DefinitionName, Long> times = new HashMap<>();
-    inputs.keySet().forEach(input -> times.put(input, inputTime(input).getAsOfMs()));
+    inputTimes().forEach((input, time) -> times.put(input, time.getAsOfMs()));
     return new Times(times, times.values().stream().reduce(nowMs, Math::min));
+  }
+
+  /** The times of the inputs, and of each source of copies that of its earliest topic. */
+  private Map<DefinitionName, InputFreshness> inputTimes() {
+    Map<DefinitionName, InputFreshness> times = new HashMap<>();
+    inputs.keySet().forEach(input -> times.put(input, inputTime(input)));
+    for (InputFreshness copy : copyTimes()) {
+      times.merge(
+          new DefinitionName(copy.getKind(), copy.getName()), copy, BinaryOperator.minBy(BY_TIME));
+    }
+    return times;
+  }
+
+  /** The times of the input topics that are copies; empty while the flow is unknown. */
+  synchronized List<InputFreshness> copyTimes() {
+    return flow == null
+        ? List.of()
+        : inputTopics().stream().map(copies).flatMap(Optional::stream).toList();
   }
 
   private InputFreshness inputTime(DefinitionName input) {
@@ -165,7 +191,8 @@ final class Measurement {
     roundEnds = new HashMap<>();
     inputTopics().forEach(topic -> roundEnds.putAll(ends.getOrDefault(topic, Map.of())));
     if (!roundEnds.keySet().containsAll(flow.inputs())) {
-      abandon("the end of one of its input topics cannot be read");
+      // An event topic may have been created again, with fewer partitions.
+      retry("the end of one of its input topics cannot be read", nowMs);
     } else if (roundEnds.size() > flow.inputs().size()) {
       // An event topic has new partitions.
       abandon("");
@@ -240,7 +267,12 @@ final class Measurement {
   }
 
   private synchronized void failed(RuntimeException failure, long nowMs) {
-    abandon("its progress cannot be determined: " + failure.getMessage());
+    retry("its progress cannot be determined: " + failure.getMessage(), nowMs);
+  }
+
+  /** Resolves the flow again, after a back-off. */
+  private void retry(String cause, long nowMs) {
+    abandon(cause);
     flow = null;
     failingSinceMs = failingSinceMs == 0 ? nowMs : failingSinceMs;
     workAtMs = nowMs + Math.min(MAX_RETRY_MILLIS, MIN_ROUND_MILLIS + nowMs - failingSinceMs);
@@ -258,11 +290,7 @@ final class Measurement {
             ? ""
             : FreshnessReports.obstacle(definition.kind(), definition.name(), obstacle);
     // An input that is held can also hold the stages, so its obstacle is the cause.
-    List<InputFreshness> current =
-        inputs.keySet().stream()
-            .map(this::inputTime)
-            .sorted(Comparator.comparingLong(InputFreshness::getAsOfMs))
-            .toList();
+    List<InputFreshness> current = inputTimes().values().stream().sorted(BY_TIME).toList();
     FreshnessReport.Builder report =
         FreshnessReport.newBuilder()
             .setAsOfMs(measured.asOfMs)

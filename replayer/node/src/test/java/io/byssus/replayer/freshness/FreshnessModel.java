@@ -193,6 +193,7 @@ final class FreshnessModel {
               definition,
               inputs,
               input -> known.getOrDefault(input, FreshnessReport.getDefaultInstance()),
+              topic -> Optional.empty(),
               this::resolve,
               rules.contains(Rule.ROOTS_FIRST));
       begun = Optional.empty();

@@ -3,7 +3,6 @@ package io.byssus.signals.run;
 import io.byssus.events.RegistryDecoder;
 import io.byssus.events.RegistryUnavailableException;
 import io.byssus.replayer.streams.RecordGate;
-import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.topology.SignalPlan;
 import java.time.Clock;
 import java.util.HashMap;
@@ -42,14 +41,17 @@ final class SchemaPrefetch {
 
   RecordGate gate() {
     Map<String, Predicate<ConsumerRecord<byte[], byte[]>>> ready = new HashMap<>();
-    for (EventSource source : plan.spec().sources()) {
-      source
+    for (int i = 0; i < plan.events().size(); i++) {
+      String topic = plan.events().get(i);
+      plan.spec()
+          .sources()
+          .get(i)
           .registry()
           .ifPresent(
               registry -> {
                 RegistryDecoder decoder = plan.plugins().registry(registry);
                 ready.merge(
-                    source.topic(),
+                    topic,
                     record ->
                         fetch(decoder, record.value(), record.timestamp())
                             && (!registry.keys()

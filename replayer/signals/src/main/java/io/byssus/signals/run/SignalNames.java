@@ -156,6 +156,7 @@ record SignalNames(String cluster, DefinitionName definition, int generation) {
     return source
         .input()
         .map(input -> input.topic(cluster, inputs.get(input.from())))
+        .or(() -> source.copied().map(topic -> topic.copy(cluster)))
         .orElse(source.topic());
   }
 
@@ -165,7 +166,7 @@ record SignalNames(String cluster, DefinitionName definition, int generation) {
     for (EventSource source : spec.sources()) {
       if (!source.history().isEmpty()) {
         histories.computeIfAbsent(
-            source.topic(), topic -> application() + ".history-" + histories.size());
+            events(source, Map.of()), topic -> application() + ".history-" + histories.size());
       }
     }
     return histories;

@@ -79,7 +79,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
   private volatile Inheritance inheritance = Inheritance.NONE;
 
   /** Empty while the time is unknown, because an input is still being built. */
-  private volatile Optional<TopicClock> clock = Optional.empty();
+  private volatile Optional<SignalClock> clock = Optional.empty();
 
   private volatile boolean loading = true;
 
@@ -202,6 +202,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
   private long time(int partition) {
     // The clock of a gated generation ends at the partitions of its input.
     return clock
+        .map(SignalClock::time)
         .map(known -> plan.gated() ? known.earliest() : known.time(partition))
         .orElse(Long.MIN_VALUE);
   }
@@ -216,17 +217,19 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
     try {
       sources.check();
       environment.update(topics);
-      if (clock.isEmpty()) {
+      if (clock.isEmpty() || clock.get().topics().haveChanged()) {
+        clock = Optional.empty();
+        var flow = FlowContext.of(context, topics);
         clock =
-            new SignalStages(FlowContext.of(context, topics))
+            new SignalStages(flow)
                 .withInputs(names, plan.spec(), plan.retraction(), inputs)
-                .map(stages -> new TopicClock(topics, context.kafka(), CLOCK, stages));
+                .map(stages -> SignalClock.of(flow, CLOCK, stages));
       }
       loading = !sink.ready();
-      if (clock.isPresent() && step(clock.get()) && !markedComplete && loading) {
+      if (clock.isPresent() && step(clock.get().time()) && !markedComplete && loading) {
         markComplete();
       }
-      clock.ifPresent(known -> eraser.reached(streams, known.earliest()));
+      clock.ifPresent(known -> eraser.reached(streams, known.time().earliest()));
     } catch (ExecutionException | KafkaException e) {
       // For example while Kafka Streams creates its topics.
       if (!(e.getCause() instanceof RetriableException)) {
@@ -292,11 +295,13 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
     PartStatus.Builder events =
         StreamsLoop.part("events", Role.INPUT, problem)
             .setError(problem.isEmpty() ? firstLoad.refusal() : problem)
-            .setProgress(progress)
+            .setProgress(
+                progress.isEmpty() ? clock.map(SignalClock::obstacle).orElse("") : progress)
             .setRecords(counts.all())
             .setLagRecords(meters.lag())
             .addAllWarnings(backup.warnings());
     events.addAllWarnings(environment.warnings()).addAllWarnings(historyWarnings);
+    clock.ifPresent(known -> events.addAllWarnings(known.topics().warnings()));
     eraser.warning().ifPresent(events::addWarnings);
     inheritance.warning(CLOCK.millis()).ifPresent(events::addWarnings);
     retractionWarning.ifPresent(events::addWarnings);

@@ -1,5 +1,6 @@
 package io.byssus.signals.run;
 
+import io.byssus.definitions.CopiedTopic;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.replayer.OffsetBackup;
 import io.byssus.replayer.streams.StreamsRemoval;
@@ -12,6 +13,7 @@ import io.byssus.signals.epochs.EpochPlan;
 import io.byssus.signals.events.HistoryFolder;
 import io.byssus.signals.forget.ForgottenUsers;
 import io.byssus.signals.spec.AggregateSpec;
+import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.topology.SignalPlan;
 import io.byssus.signals.topology.SignalTopology;
@@ -50,11 +52,10 @@ record SignalSetup(SignalNames names, SignalPlan plan, ReplayerContext context, 
   void checkSources() {
     for (int i = 0; i < plan.events().size(); i++) {
       String topic = plan.events().get(i);
+      EventSource source = plan.spec().sources().get(i);
       if (topics.describe(topic).isEmpty()) {
         throw new UnknownTopicOrPartitionException(
-            plan.spec()
-                .sources()
-                .get(i)
+            source
                 .input()
                 .filter(table -> !table.isDerived())
                 .map(
@@ -63,9 +64,16 @@ record SignalSetup(SignalNames names, SignalPlan plan, ReplayerContext context, 
                                 + " that the table exists, and that 'tables' of the change source"
                                 + " includes it")
                             .formatted(table.from(), table))
+                .or(() -> source.copied().map(SignalSetup::notCopied))
                 .orElse("there is no topic " + topic + "; processing starts once it exists"));
       }
     }
+  }
+
+  private static String notCopied(CopiedTopic topic) {
+    return ("%s %s has not copied topic %s; processing starts once it has. See 'byssus describe"
+            + " %1$s %2$s'")
+        .formatted(CopiedTopic.KIND, topic.source(), topic.topic());
   }
 
   /**
@@ -168,7 +176,8 @@ record SignalSetup(SignalNames names, SignalPlan plan, ReplayerContext context, 
       HistoryFolder folder = new HistoryFolder(context.history());
       List<String> patterns =
           plan.spec().sources().stream()
-              .filter(source -> source.topic().equals(history.getKey()))
+              .filter(source -> !source.history().isEmpty())
+              .filter(source -> names.events(source, Map.of()).equals(history.getKey()))
               .flatMap(source -> source.history().stream())
               .toList();
       var files = new HistoryCopy(topics, context.kafka(), folder, folder.find(patterns));
@@ -181,7 +190,7 @@ record SignalSetup(SignalNames names, SignalPlan plan, ReplayerContext context, 
 
   private Optional<LakeHistory> lake(String events, String copies) {
     return plan.spec().sources().stream()
-        .filter(source -> source.topic().equals(events) && source.s3().isPresent())
+        .filter(source -> source.s3().isPresent() && names.events(source, Map.of()).equals(events))
         .findFirst()
         .map(
             source ->

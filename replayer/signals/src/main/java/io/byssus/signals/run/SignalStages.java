@@ -86,7 +86,12 @@ public record SignalStages(FlowContext context) {
     Topics topics = context.topics();
     Set<TopicPartition> partitions = new LinkedHashSet<>();
     for (EventSource source : spec.sources()) {
-      partitions.addAll(topics.partitions(names.events(source, inputs)));
+      String topic = names.events(source, inputs);
+      partitions.addAll(topics.partitions(topic));
+      if (source.input().isEmpty()) {
+        // A deleted topic must hold the time of the definitions downstream, too.
+        partitions.add(new TopicPartition(topic, 0));
+      }
     }
     for (String history : names.histories(spec).values()) {
       partitions.addAll(topics.partitions(history));

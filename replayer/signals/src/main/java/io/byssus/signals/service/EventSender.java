@@ -1,5 +1,6 @@
 package io.byssus.signals.service;
 
+import io.byssus.definitions.CopiedTopic;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.runtime.kafka.KafkaClients;
@@ -113,6 +114,15 @@ final class EventSender implements AutoCloseable {
       throw ByssusException.invalid(
           "topic",
           "'" + topic + "' is an internal topic of Byssus; send events to a topic of your own");
+    }
+    if (CopiedTopic.parse(topic)
+        .or(() -> CopiedTopic.ofCopy(clusterName.get(), topic))
+        .isPresent()) {
+      throw ByssusException.invalid(
+          "topic",
+          "'"
+              + topic
+              + "' is the copy of another Kafka cluster's topic; send events to that cluster");
     }
     if (!topics.find().contains(topic)) {
       if (topics.tables().contains(topic)) {

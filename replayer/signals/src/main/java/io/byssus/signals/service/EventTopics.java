@@ -2,6 +2,7 @@ package io.byssus.signals.service;
 
 import io.byssus.clustermap.ControlPlaneClient;
 import io.byssus.clustermap.Pages;
+import io.byssus.definitions.CopiedTopic;
 import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.family.StoredGenerations;
 import io.byssus.definitions.yaml.Definitions;
@@ -33,12 +34,13 @@ public final class EventTopics {
   }
 
   /**
-   * The topics.
+   * The topics, without those of other Kafka clusters.
    *
    * @throws io.byssus.model.ByssusException CONTROL_PLANE_UNAVAILABLE
    */
   public Set<String> find() {
-    return find(EventSpec::topics);
+    return find(
+        spec -> spec.topics().stream().filter(name -> CopiedTopic.parse(name).isEmpty()).toList());
   }
 
   /** The names of the tables that definitions read; throws as {@link #find()} does. */

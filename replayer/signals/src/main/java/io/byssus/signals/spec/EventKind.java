@@ -54,6 +54,9 @@ abstract class EventKind<T extends EventSpec> implements DefinitionKind<T> {
     if (spec.publishing().isPresent()) {
       return Map.of(Publishing.KEY, Formats.LATEST_RESULTS);
     }
+    if (spec.sources().stream().anyMatch(source -> source.copied().isPresent())) {
+      return Map.of("topic: SOURCE/TOPIC", Formats.KAFKA_SOURCES);
+    }
     if (spec.atomicity().isPresent()) {
       return Map.of(Atomicity.KEY, Formats.GATES);
     }

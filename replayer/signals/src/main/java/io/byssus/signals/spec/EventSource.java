@@ -1,6 +1,7 @@
 package io.byssus.signals.spec;
 
 import io.byssus.definitions.ClassName;
+import io.byssus.definitions.CopiedTopic;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.expressions.JsonValues;
 import io.byssus.runtime.config.Section;
@@ -48,7 +49,8 @@ public record EventSource(
     Optional<String> id,
     String where,
     Optional<TableType> type) {
-  private static final Pattern TOPIC = Pattern.compile("[a-zA-Z0-9._-]{1,249}");
+  private static final Pattern TOPIC =
+      Pattern.compile("([a-z][a-z0-9-]{0,39}/)?[a-zA-Z0-9._-]{1,249}");
   private static final int MAX_FILES = 100;
   private static final int MAX_SOURCES = 50;
   private static final String ABOUT_USER = "the user that an event belongs to";
@@ -144,8 +146,9 @@ public record EventSource(
     Optional<String> topic =
         spec.matching("topic", TOPIC, "the name of a topic")
             .about(
-                "the Kafka topic to read events from. Events are parsed as JSON unless 'protobuf'"
-                    + " or 'schemaRegistry' is set")
+                "the Kafka topic to read events from, or SOURCE/TOPIC for one that a KafkaSource"
+                    + " copies. Events are parsed as JSON unless 'protobuf' or 'schemaRegistry' is"
+                    + " set")
             .optional();
     Optional<String> signal = spec.reference("signal", SignalSpec.NAME).optional();
     Optional<TableSource> table = TableSource.read(spec, use);
@@ -263,6 +266,11 @@ public record EventSource(
   /** The name of the topic, signal or table, which expressions see as {@code source}. */
   public String name() {
     return table.map(one -> one.input().toString()).or(() -> signal).orElse(topic);
+  }
+
+  /** The topic of another Kafka cluster that is read, if any. */
+  public Optional<CopiedTopic> copied() {
+    return CopiedTopic.parse(topic);
   }
 
   /** The table whose topic is read; empty for a topic of events. */

@@ -308,7 +308,7 @@ public final class SignalTopology {
     return builder.stream(
         topics,
         Consumed.with(BYTES, BYTES)
-            .withName("events-" + topic)
+            .withName("events-" + topic.replace('/', '.'))
             // Makes the consumer report deleted events; see BackupClients.
             .withOffsetResetPolicy(AutoOffsetReset.earliest())
             .withTimestampExtractor(new RecordTime(Set.copyOf(plan.histories().values()))));

@@ -95,6 +95,22 @@ final class DefinitionTrialTest {
   }
 
   @Test
+  void theTopicOfAnotherClusterTakesSamplesUnderItsOwnName() {
+    byte[] event = "{\"user\":\"ada\",\"time\":1}".getBytes(StandardCharsets.UTF_8);
+    var plugins = new EventPlugins(Optional.empty());
+    var trial =
+        new DefinitionTrial(
+            Map.of("web/clicks", List.of(event)), 2, state, plugins, (name, why) -> {});
+    String yaml =
+        "{apiVersion: byssus/v1, kind: Signal, metadata: {name: a}, spec: {topic: web/clicks,"
+            + " value: source}}";
+
+    assertEquals(
+        List.of("{\"value\":\"web/clicks\"}"),
+        trial.run(Definitions.read(yaml).get(0)).stream().map(TrialResult::value).toList());
+  }
+
+  @Test
   void correctionsReachTheReadersOfASignalButEvictionsDoNot() {
     String definitions =
         """

@@ -66,6 +66,7 @@ final class MeasuredFlows {
     private final GenerationFlow flow;
     private final List<Stage> stages;
     private final FlowContext context;
+    private final FlowTopics topics;
 
     /** Null before the first pass. */
     private FlowBarrier barrier;
@@ -76,12 +77,17 @@ final class MeasuredFlows {
       this.flow = flow;
       this.stages = stages;
       this.context = context;
+      this.topics = new FlowTopics(context, Clock.systemUTC(), stages);
     }
 
     MeasuredFlow.Pass start() {
       Supplier<FlowBarrier> started = Suppliers.memoize(this::startBarrier);
       Supplier<BooleanSupplier> delivered = Suppliers.memoize(flow.delivery()::get);
       return () -> {
+        if (topics.haveChanged()) {
+          // The pass could wait forever for the offsets of a deleted topic.
+          throw new IllegalStateException("an event topic was deleted or has new partitions");
+        }
         if (!started.get().step()) {
           return Optional.of(
               barrier.lag() > 0

@@ -1,0 +1,2 @@
+/** Events from another Kafka cluster. */
+package io.byssus.systemtests.remote;
