@@ -2,6 +2,7 @@
 
 import unittest
 from concurrent.futures import ThreadPoolExecutor
+from datetime import date
 from decimal import Decimal
 from typing import Any
 
@@ -27,6 +28,7 @@ RESPONSES = {
     "MultiGet": kv.MultiGetResponse(results=[{"record": RECORD}]),
     "MultiScan": kv.MultiScanResponse(results=[{"page": {"records": [RECORD]}}]),
     "Find": views.FindResponse(documents=[{"json": ROW}]),
+    "QueryIndex": views.FindResponse(next_page_token="next", scan_limit_reached=True),
     "Query": signals.QueryResponse(results=[{"results": [{"value": ROW}]}]),
     "GetValues": signals.GetValuesResponse(results=[{"values": ROW}]),
     "Subscribe": BATCH,
@@ -81,6 +83,18 @@ class NumbersTest(unittest.TestCase):
         self.assertEqual([ROW], signals.SendEventsRequest.FromString(self.requests["SendEvents"]).events)
         find = views.FindRequest.FromString(self.requests["Find"])
         self.assertEqual(("0.00000001", HUGE), (getattr(find, "from"), find.to))
+
+    def test_values_and_parameters_of_a_query_keep_their_digits(self) -> None:
+        with byssus.Client(self.endpoint, timeout=60) as client:
+            view = client.view("invoices")
+            params = {"max": Decimal(TOTAL), "day": date(2026, 3, 29)}
+            page = view.find_page("two", [(7, True), ("a", Decimal("1e-8"))], filter="true", params=params)
+            self.assertRaises(ValueError, view.find_page, "two", [])
+            self.assertRaises(TypeError, view.find_page, "two", {1, 2})
+        self.assertEqual(byssus.Page([], "next", True), page)
+        query = views.QueryRequest.FromString(self.requests["QueryIndex"])
+        self.assertEqual(["7", "true", "a", "0.00000001"], query.by)
+        self.assertEqual(f'{{"max": {TOTAL}, "day": "2026-03-29"}}', query.params)
 
     def test_only_finite_decimals_are_json(self) -> None:
         self.assertEqual("[1E+999999, -0.0]", byssus.dumps([Decimal("1e999999"), Decimal("-0.0")]))

@@ -15,7 +15,7 @@ from ._json import dumps
 from ._records import Consistency, Key, Namespace, Record
 from ._signals import Signal, Signals, UserSignals
 from ._subscriptions import Batch, Change, Subscription
-from ._views import Document, View
+from ._views import Document, Page, View
 
 __all__ = [
     "Batch",
@@ -30,6 +30,7 @@ __all__ = [
     "Key",
     "Namespace",
     "NotFoundError",
+    "Page",
     "PermissionDeniedError",
     "Record",
     "SessionLostError",

@@ -1,13 +1,14 @@
 """Documents of views."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
+from datetime import date
 from decimal import Decimal
 from typing import Any
 
 from ._commits import After, read_after
 from ._connection import Connection
-from ._json import loads
+from ._json import dumps, loads
 from ._records import Key, to_key
 from ._subscriptions import Start, Subscription
 from ._values import decimal_text
@@ -15,12 +16,39 @@ from .kv.v1 import kv_pb2 as kv
 from .views.v1 import views_pb2 as views
 
 _FIND = "views.v1.ViewService/Find"
+_QUERY = "views.v1.ViewService/QueryIndex"
+
+Value = str | int | Decimal
+By = Value | tuple[Value, ...] | list[Any] | None
+Bound = str | float | Decimal | None
 
 
 @dataclass(frozen=True)
 class Document:
     key: tuple[str, str]
     value: Any
+
+
+@dataclass(frozen=True)
+class Page:
+    """`next_page` is empty on the last page. Any other can be short, as with `scan_limit_reached`."""
+
+    documents: list[Document]
+    next_page: str
+    scan_limit_reached: bool
+
+
+def _text(value: str | float | Decimal) -> str:
+    if isinstance(value, Decimal):
+        return decimal_text(value)
+    if value is None or isinstance(value, set | frozenset | list | dict):
+        raise TypeError(f"an index value must be text, a number or a boolean, got {value!r}")
+    return value if isinstance(value, str) else str(value).lower()
+
+
+def _parameter(value: Any) -> Any:
+    """Documents hold times as text."""
+    return value.isoformat() if isinstance(value, date) else value
 
 
 class View:
@@ -40,31 +68,85 @@ class View:
     def find(
         self,
         index: str,
-        by: str | int | Decimal | None = None,
+        by: By = None,
         *,
-        start: str | float | Decimal | None = None,
-        stop: str | float | Decimal | None = None,
+        start: Bound = None,
+        stop: Bound = None,
         reverse: bool = False,
+        filter: str = "",
+        params: Mapping[str, Any] | None = None,
         after: After | None = None,
     ) -> Iterator[Document]:
-        """Iterates over an index in its order. `start` is included, and `stop` is not."""
-        request = views.FindRequest(view=self.name, index=index, reverse=reverse)
-        for field, value in (("by", by), ("from", start), ("to", stop)):
-            if isinstance(value, Decimal):
-                setattr(request, field, decimal_text(value))
-            elif value is not None:
-                setattr(request, field, value if isinstance(value, str) else str(value).lower())
-
-        page = read_after(self._connection, self.name, after, _FIND, request, views.FindResponse)
+        """Iterates over an index in its order, through all pages; see `find_page`."""
+        request = self._request(index, by, start, stop, reverse, filter, params)
+        page = self._page(request, after)
         while True:
-            yield from (
-                Document((each.partition_key, each.sort_key), loads(each.json, self._exact_numbers))
-                for each in page.documents
-            )
-            if not page.next_page_token:
+            yield from page.documents
+            if not page.next_page:
                 return
-            request.page_token = page.next_page_token
-            page = self._connection.read(_FIND, request, views.FindResponse)
+            request.page_token = page.next_page
+            page = self._page(request, None)
+
+    def find_page(
+        self,
+        index: str,
+        by: By = None,
+        *,
+        start: Bound = None,
+        stop: Bound = None,
+        reverse: bool = False,
+        filter: str = "",
+        params: Mapping[str, Any] | None = None,
+        limit: int = 100,
+        scan_limit: int = 0,
+        page: str = "",
+        after: After | None = None,
+    ) -> Page:
+        """Reads one page of an index. `start` is included, and `stop` is not.
+
+        `by` is a value, a tuple for an index with several such fields, or a list of up to 1,000 of these.
+        `filter` is a CEL condition over `doc` and `params`; pass users' input only in `params`.
+        `scan_limit` limits the documents that are read (0: 10,000), and `page` an earlier `next_page`.
+        """
+        request = self._request(index, by, start, stop, reverse, filter, params)
+        request.limit, request.scan_limit, request.page_token = limit, scan_limit, page
+        return self._page(request, after)
+
+    def _request(
+        self,
+        index: str,
+        by: By,
+        start: Bound,
+        stop: Bound,
+        reverse: bool,
+        filter: str,
+        params: Mapping[str, Any] | None,
+    ) -> views.QueryRequest:
+        request = views.QueryRequest(view=self.name, index=index, reverse=reverse, filter=filter)
+        if by is not None:
+            for group in by if isinstance(by, list) else [by]:
+                request.by.extend(map(_text, group if isinstance(group, tuple) else [group]))
+            if not request.by:
+                raise ValueError("by must have at least one value")
+        for field, bound in (("from", start), ("to", stop)):
+            if bound is not None:
+                setattr(request, field, _text(bound))
+        if params is not None:
+            request.params = dumps({name: _parameter(value) for name, value in params.items()})
+        return request
+
+    def _page(self, request: views.QueryRequest, after: After | None) -> Page:
+        # Earlier releases serve only Find, whose fields have the same numbers.
+        plain = len(request.by) <= 1 and not (request.filter or request.params or request.scan_limit)
+        sent = views.FindRequest.FromString(request.SerializeToString()) if plain else request
+        method = _FIND if plain else _QUERY
+        found = read_after(self._connection, self.name, after, method, sent, views.FindResponse)
+        request.linearizable = sent.linearizable
+        documents = [
+            Document((each.partition_key, each.sort_key), loads(each.json, self._exact_numbers))
+            for each in found.documents
+        ]
+        return Page(documents, found.next_page_token, found.scan_limit_reached)
 
     def subscribe(self, *, cursor: str = "", start: Start = "earliest", key_prefix: str = "") -> Subscription:
         """Follows the documents; see `Client.subscribe`."""

@@ -163,14 +163,17 @@ paths:
     get:
       operationId: findDocuments
       summary: Query an index
-      x-rpc: byssus.views.v1.ViewService/Find
+      x-rpc: byssus.views.v1.ViewService/QueryIndex
       x-json: [json]
       parameters:
-        - {name: by, in: query, schema: *text}
+        - {name: by, in: query, schema: *texts, description: "A value for each 'by' field, up to 1,000 times"}
         - *from
         - {name: above, in: query, schema: *text, description: Excluded}
         - *to
         - {name: through, in: query, schema: *text, description: Included}
+        - {name: filter, in: query, schema: *text, description: A CEL condition over doc and params}
+        - {name: params, in: query, schema: *text, description: A JSON object}
+        - {name: scanLimit, in: query, schema: {type: integer, minimum: 1, maximum: 10000}, description: Documents to read at most}
         - *reverse
         - *limit
         - *pageToken
@@ -186,6 +189,7 @@ paths:
                 properties:
                   documents: {type: array, items: {type: object, properties: {partitionKey: *text, sortKey: *text, json: *object}}}
                   nextPageToken: *text
+                  scanLimitReached: {type: boolean}
         default: *error
   /v1/views/{view}/changes:
     parameters: [*view]

@@ -14,10 +14,27 @@ const PAGE_SIZE = 50;
 
 const FIELDS = [
   { id: 'index', label: 'Index', hint: 'Index' },
-  { id: 'by', label: 'Value', hint: "Value of 'by'" },
+  { id: 'by', label: 'Value', hint: 'Value, or a JSON list' },
   { id: 'from', label: 'From', hint: 'From (included)' },
   { id: 'to', label: 'To', hint: 'To (excluded)' },
+  { id: 'filter', label: 'Filter', hint: 'doc.price < params.max' },
+  { id: 'params', label: 'Parameters', hint: '{"max": 10}' },
 ];
+
+// An item of a JSON list. JSON.parse would round long numbers.
+const ITEM = /"(?:[^"\\]|\\.)*"|[^\s,[\]]+/g;
+
+/** The values of 'by': the items of a JSON list, or else the text itself. @param {string | null} text */
+function values(text) {
+  try {
+    if (text && Array.isArray(JSON.parse(text))) {
+      return (text.match(ITEM) ?? []).map((item) => (item.startsWith('"') ? String(JSON.parse(item)) : item));
+    }
+  } catch {
+    // It is one value.
+  }
+  return text === null ? [] : [text];
+}
 
 /** @param {import('./index.js').NamespaceView} props */
 export function Find({ name, namespace, query }) {
@@ -37,7 +54,7 @@ export function Find({ name, namespace, query }) {
           html`<input type="search" class="mono" name=${id} aria-label=${label} placeholder=${hint}
             defaultValue=${query.get(id) ?? ''} required=${id === 'index'} spellcheck=${false} />`,
       )}
-      <label><input type="checkbox" name="reverse" defaultChecked=${query.has('reverse')} /> Highest first</label>
+      <label><input type="checkbox" name="reverse" defaultChecked=${query.has('reverse')} /> Reverse</label>
       <button type="submit" class="primary">Find</button>
     </form>
     ${
@@ -53,15 +70,17 @@ function Found({ view, query, submits }) {
   const request = {
     view,
     index: query.get('index') ?? '',
-    by: query.get('by') ?? undefined,
+    by: values(query.get('by')),
     from: query.get('from') ?? undefined,
     to: query.get('to') ?? undefined,
+    filter: query.get('filter') ?? '',
+    params: query.get('params') ?? '',
     reverse: query.has('reverse'),
     limit: PAGE_SIZE,
     pageToken,
   };
   const page = useQuery(
-    (signal) => call('byssus.views.v1.ViewService/Find', request, signal),
+    (signal) => call('byssus.views.v1.ViewService/QueryIndex', request, signal),
     [JSON.stringify(request), submits],
   );
   /** @type {import('../../lib/table.js').Column<byssus.views.v1.FoundDocument>[]} */
@@ -79,10 +98,10 @@ function Found({ view, query, submits }) {
   ];
   return html`<${Card} title="Documents" flush>
     <${Loaded} query=${page}>
-      ${(/** @type {byssus.views.v1.FindResponse} */ { documents, nextPageToken }) => html`<div>
+      ${(/** @type {byssus.views.v1.FindResponse} */ { documents, nextPageToken, scanLimitReached }) => html`<div>
         <${Table} label="Documents" columns=${columns} rows=${documents}
           empty=${html`<${Empty} title=${pageToken || nextPageToken ? 'No documents on this page' : 'No documents match'} />`} />
-        ${(pageToken || nextPageToken) && html`<${TokenPager} next=${nextPageToken}>${plural(documents.length, 'document')}<//>`}
+        ${(pageToken || nextPageToken) && html`<${TokenPager} next=${nextPageToken}>${plural(documents.length, 'document')}${scanLimitReached && '; the scan limit was reached'}<//>`}
       </div>`}
     <//>
   <//>`;

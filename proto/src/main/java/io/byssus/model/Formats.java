@@ -92,6 +92,9 @@ public final class Formats {
   /** The first format in which definitions read the topics of other Kafka clusters. */
   public static final int KAFKA_SOURCES = 5;
 
+  /** Views have {@code having}, and indexes have several fields, directions and {@code each}. */
+  public static final int COMPOSITE_INDEXES = 5;
+
   /** The highest format that this release reads, and writes once the cluster has reached it. */
   public static final int HIGHEST = 5;
 

@@ -9,8 +9,15 @@ import java.util.Optional;
  * @param documents in the order of the index. A page that is not the last can also be short or
  *     empty
  * @param nextPage the token that requests the next page; empty if this is the last
+ * @param scanLimitReached whether the page is short because it has used up its scan budget
  */
-public record IndexPage(List<Document> documents, Optional<String> nextPage) {
+public record IndexPage(
+    List<Document> documents, Optional<String> nextPage, boolean scanLimitReached) {
+  /** A page within its scan budget. */
+  public IndexPage(List<Document> documents, Optional<String> nextPage) {
+    this(documents, nextPage, false);
+  }
+
   /** Copies the list. */
   public IndexPage {
     documents = List.copyOf(documents);

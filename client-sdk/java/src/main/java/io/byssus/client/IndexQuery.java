@@ -1,28 +1,74 @@
 package io.byssus.client;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.byssus.proto.views.v1.FindRequest;
+import io.byssus.proto.views.v1.QueryRequest;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * Selects documents through an index of a view; see {@link ViewsClient#find}. Immutable.
  *
- * <p>A bound is the text of a value of the index's {@code orderBy} field, such as {@code "10.5"} or
- * {@code Instant.toString()}. Each bound replaces an earlier one at the same end of the range.
+ * <p>A bound is the text of a value of the index's first {@code orderBy} field, such as {@code
+ * "10.5"} or {@code Instant.toString()}. Each bound replaces an earlier one at the same end of the
+ * range.
  */
 public final class IndexQuery {
-  private final FindRequest request;
+  private final QueryRequest request;
 
-  private IndexQuery(FindRequest.Builder request) {
+  private IndexQuery(QueryRequest.Builder request) {
     this.request = request.build();
   }
 
   /** All documents of an index that has no {@code by} field. */
   public static IndexQuery of(String index) {
-    return new IndexQuery(FindRequest.newBuilder().setIndex(index));
+    return new IndexQuery(QueryRequest.newBuilder().setIndex(index));
   }
 
   /** The documents whose {@code by} field has this text. */
   public static IndexQuery of(String index, String by) {
-    return new IndexQuery(FindRequest.newBuilder().setIndex(index).setBy(by));
+    return new IndexQuery(QueryRequest.newBuilder().setIndex(index).addBy(by));
+  }
+
+  /**
+   * The documents that have any of these values, merged in the index's order.
+   *
+   * @param by 1 to 1,000 texts of the {@code by} field. If the index has several such fields, 1 to
+   *     1,000 groups that follow each other, with one text for each field
+   */
+  public static IndexQuery anyOf(String index, List<String> by) {
+    if (by.isEmpty()) {
+      throw new IllegalArgumentException("by must have at least one value");
+    }
+    return new IndexQuery(QueryRequest.newBuilder().setIndex(index).addAllBy(by));
+  }
+
+  /** Only documents for which a CEL condition over the variable {@code doc} holds. */
+  public IndexQuery filter(String condition) {
+    return filter(condition, "");
+  }
+
+  /**
+   * Only documents for which a CEL condition holds, such as {@code doc.price < params.max}. Pass
+   * users' input as parameters, never as part of the condition.
+   *
+   * @param params the value of the variable {@code params}, as a JSON object
+   */
+  public IndexQuery filter(String condition, String params) {
+    return new IndexQuery(request.toBuilder().setFilter(condition).setParams(params));
+  }
+
+  /**
+   * Sets the maximum number of documents that are read for a page; the default is 10,000.
+   *
+   * @throws IllegalArgumentException unless it is from 1 to 10,000
+   * @see IndexPage#scanLimitReached
+   */
+  public IndexQuery scanLimit(int documents) {
+    if (documents < 1 || documents > 10_000) {
+      throw new IllegalArgumentException("scanLimit must be from 1 to 10,000, got " + documents);
+    }
+    return new IndexQuery(request.toBuilder().setScanLimit(documents));
   }
 
   /** Only values that are greater than or equal to this. */
@@ -45,7 +91,7 @@ public final class IndexQuery {
     return new IndexQuery(request.toBuilder().setThrough(value));
   }
 
-  /** From the highest value to the lowest. */
+  /** In the reverse of the index's order. */
   public IndexQuery reverse() {
     return new IndexQuery(request.toBuilder().setReverse(true));
   }
@@ -76,7 +122,22 @@ public final class IndexQuery {
     return new IndexQuery(request.toBuilder().setNamespaceId(namespaceId));
   }
 
-  FindRequest toProto(String view) {
+  QueryRequest toProto(String view) {
     return request.toBuilder().setView(view).build();
+  }
+
+  /** The same request for {@code Find}, which earlier releases serve too, if that is possible. */
+  Optional<FindRequest> toFind(String view) {
+    if (request.getByCount() > 1
+        || !request.getFilter().isEmpty()
+        || !request.getParams().isEmpty()
+        || request.getScanLimit() > 0) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(FindRequest.parseFrom(toProto(view).toByteString()));
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalStateException("QueryRequest does not include FindRequest", e);
+    }
   }
 }

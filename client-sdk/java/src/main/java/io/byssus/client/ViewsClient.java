@@ -80,7 +80,7 @@ public final class ViewsClient {
    * or repeated.
    *
    * @throws InvalidRequestException if the view has no such index, a value does not fit the index,
-   *     or the page token belongs to another query
+   *     the filter fails, or the page token belongs to another query
    * @throws RefusedException if the page token belongs to a generation that was removed
    */
   public IndexPage find(String view, IndexQuery query) {
@@ -88,7 +88,14 @@ public final class ViewsClient {
   }
 
   private IndexPage find(String view, IndexQuery query, Duration deadline) {
-    FindResponse page = client.call(deadline, ViewServiceGrpc.getFindMethod(), query.toProto(view));
+    FindResponse page =
+        query
+            .toFind(view)
+            .map(plain -> client.call(deadline, ViewServiceGrpc.getFindMethod(), plain))
+            .orElseGet(
+                () ->
+                    client.call(
+                        deadline, ViewServiceGrpc.getQueryIndexMethod(), query.toProto(view)));
     return new IndexPage(
         page.getDocumentsList().stream()
             .map(
@@ -96,7 +103,8 @@ public final class ViewsClient {
                     new IndexPage.Document(
                         Key.of(found.getPartitionKey(), found.getSortKey()), found.getJson()))
             .toList(),
-        Optional.of(page.getNextPageToken()).filter(token -> !token.isEmpty()));
+        Optional.of(page.getNextPageToken()).filter(token -> !token.isEmpty()),
+        page.getScanLimitReached());
   }
 
   /**

@@ -27,8 +27,8 @@ public final class Section {
   static final String NO_GROUP = "must contain settings in the form 'name: value'";
 
   final ConfigReader config;
-  private final String path;
-  private final Place place;
+  final String path;
+  final Place place;
   final SectionSchema schema;
   private final Map<String, NodeTuple> present = new LinkedHashMap<>();
 

@@ -35,6 +35,14 @@ final class SettingSchema {
     return list;
   }
 
+  /** The other keywords of the item do not apply to a list. */
+  static SettingSchema oneOrMore(SettingSchema item) {
+    var both = new SettingSchema(item.json());
+    both.put("type", List.of(item.keywords.get("type"), "array"));
+    both.item = item;
+    return both;
+  }
+
   static SettingSchema properties() {
     var value = Map.of("type", List.of("string", "number", "boolean"));
     return new SettingSchema(Map.of("type", "object", "additionalProperties", value));

@@ -98,7 +98,7 @@ final class YamlNodes {
         : node instanceof SequenceNode ? "a list" : "a group of settings";
   }
 
-  private static ScalarNode scalar(String text) {
+  static ScalarNode scalar(String text) {
     return new ScalarNode(Tag.STR, text, ScalarStyle.DOUBLE_QUOTED);
   }
 

@@ -7,6 +7,7 @@ import io.byssus.bench.engine.Contender;
 import io.byssus.bench.engine.Running;
 import io.byssus.bench.engine.Target;
 import io.byssus.bench.load.Operation;
+import io.byssus.bench.stage.IndexedCustomers;
 import io.byssus.bench.stage.OrderChanges;
 import io.byssus.bench.stage.OrderChanges.Shape;
 import io.byssus.bench.stage.Stage;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
+import java.util.function.Consumer;
 import org.HdrHistogram.Histogram;
 
 /** Materialised views: from changed rows until their documents can be read. */
@@ -132,7 +134,33 @@ final class Views {
                     new Contender(
                         "MultiGet of 20 documents", () -> reads(stage.views().indexed()::multiGet)),
                     Target.atLeast(0.4))),
-            new Conduct(4, 1, 1, true)));
+            new Conduct(4, 1, 1, true)),
+        besidePlainPage(
+            stage, "views-find-merged", "merged from 100 values", IndexedCustomers::findMerged),
+        besidePlainPage(
+            stage,
+            "views-find-filtered",
+            "with a filter that rejects nine of ten entries",
+            IndexedCustomers::findFiltered));
+  }
+
+  private static BenchCase besidePlainPage(
+      Stage stage, String name, String how, Consumer<IndexedCustomers> read) {
+    return new BenchCase(
+        name,
+        "pages of 20 documents from an index, " + how + ", " + READERS + " calls in flight",
+        "pages/s",
+        new Contender(
+            "a page " + how,
+            () -> {
+              IndexedCustomers customers = stage.views().indexed();
+              return reads(() -> read.accept(customers));
+            }),
+        List.of(
+            new Ceiling(
+                new Contender("a page of one value", () -> reads(stage.views().indexed()::find)),
+                Target.atLeast(0.1))),
+        new Conduct(4, 1, 1, true));
   }
 
   /** Repeats a blocking read on several threads. */

@@ -15,7 +15,7 @@ public final class IndexedCustomers {
   public static final int PAGE = 20;
 
   private static final int COUNTRIES = 100;
-  private static final int PER_COUNTRY = 200;
+  private static final int PER_COUNTRY = 500;
   private static final String VIEW =
       """
       {apiVersion: byssus/v1, kind: View, metadata: {name: indexed}, spec: {partitions: 4, from: bench,
@@ -46,6 +46,26 @@ public final class IndexedCustomers {
   public void find() {
     var random = ThreadLocalRandom.current();
     requireFull(find(random.nextInt(COUNTRIES), random.nextInt(PER_COUNTRY - PAGE), PAGE));
+  }
+
+  /** Reads a page that is merged from all countries. */
+  public void findMerged() {
+    List<String> all = IntStream.range(0, COUNTRIES).mapToObj(country -> "c" + country).toList();
+    int from = ThreadLocalRandom.current().nextInt(PER_COUNTRY - PAGE);
+    requireFull(IndexQuery.anyOf("spenders", all).from("" + from));
+  }
+
+  /** Reads a page with a filter that rejects nine of ten entries. */
+  public void findFiltered() {
+    var random = ThreadLocalRandom.current();
+    requireFull(
+        IndexQuery.of("spenders", "c" + random.nextInt(COUNTRIES))
+            .from("" + random.nextInt(PER_COUNTRY - 10 * PAGE - 100))
+            .filter("doc.spent % 10 == params.digit", "{\"digit\":" + random.nextInt(10) + "}"));
+  }
+
+  private void requireFull(IndexQuery query) {
+    requireFull(client.views().find("indexed", query.limit(PAGE)).documents().size());
   }
 
   private int find(int country, int from, int limit) {

@@ -1,6 +1,11 @@
 package io.byssus.cli.views;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
@@ -11,6 +16,9 @@ import io.byssus.client.After;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.IndexPage;
 import io.byssus.client.IndexQuery;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -25,10 +33,13 @@ import picocli.CommandLine.Parameters;
       "",
       "Examples:",
       "  byssus views find customers spenders NL --from 100 --reverse --limit 20",
-      "  byssus views find orders newest --from 2026-03-01 --to 2026-04-01"
+      "  byssus views find orders newest --from 2026-03-01 --to 2026-04-01",
+      "  byssus views find posts timeline 17 23 42 --limit 20",
+      "  byssus views find products tagged tea --filter 'doc.price < params.max' --param max=10"
     })
 final class ViewsFindCommand extends ClientCommand {
   private static final int MAX_PAGE = 1_000;
+  private static final int MAX_SCANNED = 10_000;
 
   @Mixin private AfterOption after;
   @Mixin private Output output;
@@ -45,7 +56,7 @@ final class ViewsFindCommand extends ClientCommand {
   @Option(names = "--through", paramLabel = "BOUND", description = "The highest value, included.")
   private String through;
 
-  @Option(names = "--reverse", description = "List from the highest value to the lowest.")
+  @Option(names = "--reverse", description = "List in the reverse of the index's order.")
   private boolean reverse;
 
   @Option(
@@ -54,6 +65,27 @@ final class ViewsFindCommand extends ClientCommand {
       defaultValue = "100",
       description = "The maximum number of documents; 0: all. Default: ${DEFAULT-VALUE}")
   private long limit;
+
+  @Option(
+      names = "--filter",
+      paramLabel = "CEL",
+      description = "A condition over the variables doc and params.")
+  private String filter;
+
+  @Option(
+      names = "--param",
+      paramLabel = "NAME=VALUE",
+      description =
+          "Sets params.NAME; may be repeated. A value that is not valid JSON is a string.")
+  private Map<String, String> params = new LinkedHashMap<>();
+
+  @Option(
+      names = "--scan-limit",
+      paramLabel = "N",
+      description =
+          "The maximum number of documents to read for a page, up to 10,000, which is the default."
+              + " Unless --limit is 0, the command stops there and prints a token.")
+  private Integer scanLimit;
 
   @Option(
       names = "--page-token",
@@ -73,11 +105,13 @@ final class ViewsFindCommand extends ClientCommand {
   private String index;
 
   @Parameters(
-      index = "2",
-      arity = "0..1",
+      index = "2..*",
+      arity = "0..*",
       paramLabel = "VALUE",
-      description = "The value of the index's 'by' field, if it has one.")
-  private String by;
+      description =
+          "A value for each of the index's 'by' fields. Repeat them, up to 1,000 times, to merge"
+              + " the documents of several values.")
+  private List<String> by = List.of();
 
   @Override
   protected int run(ByssusClient client) {
@@ -86,6 +120,7 @@ final class ViewsFindCommand extends ClientCommand {
 
     long left = limit == 0 ? Long.MAX_VALUE : limit;
     Optional<String> next = Optional.ofNullable(token);
+    boolean stopped;
     do {
       IndexQuery some = query.page(next.orElse("")).limit((int) Math.min(left, MAX_PAGE));
       IndexPage page =
@@ -95,8 +130,11 @@ final class ViewsFindCommand extends ClientCommand {
       page.documents().forEach(this::print);
       left -= page.documents().size();
       next = page.nextPage();
-    } while (left > 0 && next.isPresent());
-    next.ifPresent(this::printToken);
+      stopped = page.scanLimitReached() && limit > 0;
+    } while (left > 0 && next.isPresent() && !stopped);
+    if (next.isPresent()) {
+      printToken(next.get(), stopped);
+    }
     return ExitCodes.OK;
   }
 
@@ -104,13 +142,39 @@ final class ViewsFindCommand extends ClientCommand {
     require(from == null || above == null, "only one of --from and --above may be set");
     require(to == null || through == null, "only one of --to and --through may be set");
     require(limit >= 0, "--limit must be at least 0, got " + limit);
-    IndexQuery query = by == null ? IndexQuery.of(index) : IndexQuery.of(index, by);
+    require(filter != null || params.isEmpty(), "--param needs --filter");
+    require(
+        scanLimit == null || (scanLimit >= 1 && scanLimit <= MAX_SCANNED),
+        "--scan-limit must be from 1 to 10,000, got " + scanLimit);
+    IndexQuery query = by.isEmpty() ? IndexQuery.of(index) : IndexQuery.anyOf(index, by);
+    query = filter == null ? query : query.filter(filter, paramsJson());
+    query = scanLimit == null ? query : query.scanLimit(scanLimit);
     query = from == null ? query : query.from(from);
     query = above == null ? query : query.above(above);
     query = to == null ? query : query.to(to);
     query = through == null ? query : query.through(through);
     query = reverse ? query.reverse() : query;
     return linearizable || after.commits().isPresent() ? query.linearizable() : query;
+  }
+
+  private String paramsJson() {
+    JsonMapper exact =
+        JsonMapper.builder()
+            .enable(
+                DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS,
+                DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
+            .build();
+    ObjectNode json = JsonNodeFactory.instance.objectNode();
+    params.forEach(
+        (name, text) -> {
+          try {
+            json.set(name, text.isBlank() ? json.textNode(text) : exact.readTree(text));
+          } catch (JsonProcessingException notJson) {
+            json.put(name, text);
+          }
+        });
+    return json.toString();
   }
 
   private void require(boolean valid, String problem) {
@@ -127,11 +191,15 @@ final class ViewsFindCommand extends ClientCommand {
     }
   }
 
-  private void printToken(String next) {
+  private void printToken(String next, boolean stopped) {
     if (output.json()) {
-      Output.print(streams, JsonNodeFactory.instance.objectNode().put("next_page_token", next));
+      ObjectNode json = JsonNodeFactory.instance.objectNode().put("next_page_token", next);
+      Output.print(streams, stopped ? json.put("scan_limit_reached", true) : json);
     } else {
-      streams.report("more documents may follow; continue with --page-token=" + next);
+      streams.report(
+          (stopped ? "the scan limit was reached; " : "")
+              + "more documents may follow; continue with --page-token="
+              + next);
     }
   }
 }

@@ -33,11 +33,15 @@ public final class IndexSeat {
   /** The keys that a query for a document's value of {@code by} returns, in their order. */
   public List<RowKey> findLike(ByteString document) {
     DocumentIndex index = plan.indexes().get(0);
-    return FieldValue.read(document.toByteArray(), ViewIndex.path(index.spec().by().orElseThrow()))
+    return FieldValue.read(document.toByteArray(), ViewIndex.path(index.spec().by().get(0)))
         .map(
             by ->
                 new Referring(
-                    index.row(index.target(by.text())), index.link(), "", false, MAX_ENTRIES))
+                    index.row(index.target(List.of(by.text()))),
+                    index.link(),
+                    "",
+                    false,
+                    MAX_ENTRIES))
         .map(scan -> store.referring(List.of(scan)).get(0).stream().map(index.link()::key).toList())
         .orElse(List.of());
   }

@@ -279,6 +279,10 @@ final class OtherClientsTest {
                         .at("/documents/0/json/age")
                         .asInt()
                     == 2);
+    String filtered =
+        "/v1/views/cards/indexes/ages?by=Bern&by=Oslo&filter=doc.age%3D%3Dparams.n&params=%7B%22n%22:2%7D";
+    assertEquals(2, json(filtered).at("/documents/0/json/age").asInt());
+    assertEquals(1, json(filtered).get("documents").size());
     assertEquals(
         "0",
         json("/v1/aggregates?names=counts&keys=a&keys=b")

@@ -53,7 +53,8 @@ final class SettingFacts {
   }
 
   private static void addSetting(String subject, JsonNode schema, PublicApi api) {
-    if (schema.has("type")) {
+    schema.path("type").forEach(type -> api.add(subject, "has the type " + type.asText()));
+    if (schema.path("type").isTextual()) {
       api.add(subject, "has the type " + schema.get("type").asText());
     }
     schema.path("enum").forEach(value -> api.add(subject, "accepts " + value.asText()));

@@ -246,6 +246,14 @@ final class ClusterEventsTest {
     BROWSER.click("Find");
     BROWSER.awaitText("tr", "17", HTML);
     BROWSER.awaitCount("#injected", 0);
+    BROWSER.type("Value", "[9007199254740993, \"" + HTML.replace("\"", "\\\"") + "\"]");
+    BROWSER.type("Filter", "params.shown");
+    BROWSER.type("Parameters", "{\"shown\": false}");
+    BROWSER.click("Find");
+    BROWSER.awaitText("main", "No documents match");
+    BROWSER.type("Parameters", "{\"shown\": true}");
+    BROWSER.click("Find");
+    BROWSER.awaitText("tr", "17", HTML);
     BROWSER.screenshot("data-find");
 
     BROWSER.click("Live changes");

@@ -90,6 +90,7 @@ final class SettingsPages {
           .map(value -> Page.code(value.asText()))
           .collect(Collectors.joining(", "));
     }
-    return setting.path("type").asText();
+    JsonNode type = setting.path("type");
+    return type.isArray() ? type.get(0).asText() + " or " + type.get(1).asText() : type.asText();
   }
 }

@@ -75,6 +75,9 @@ final class IndexedView {
     List<String> lines = new ArrayList<>(first.subList(0, 3));
     lines.addAll(command(0, query + " --limit 0 " + first.get(3).replaceFirst(".* ", "")));
     assertEquals(expected, lines.stream().map(line -> line.replaceFirst(" .*", "")).toList());
+    List<String> early =
+        command(0, "spenders NL BE --filter doc.id==params.id --param id=0 --scan-limit 5");
+    assertTrue(early.get(0).contains("the scan limit was reached"), early::toString);
     String unknown = command(2, "spender NL").toString();
     assertTrue(unknown.contains("[spenders, recent, wrong]"), unknown);
   }

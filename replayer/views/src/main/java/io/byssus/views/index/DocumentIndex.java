@@ -3,8 +3,10 @@ package io.byssus.views.index;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonToken;
+import io.byssus.expressions.JsonValues;
 import io.byssus.expressions.ValueType;
 import io.byssus.tables.RowKey;
+import io.byssus.tables.types.OrderedText;
 import io.byssus.tables.types.TableType;
 import io.byssus.tables.types.Values;
 import io.byssus.views.pipeline.Link;
@@ -12,32 +14,41 @@ import io.byssus.views.pipeline.Reference;
 import io.byssus.views.pipeline.RowId;
 import io.byssus.views.spec.ViewIndex;
 import io.byssus.views.spec.ViewIndex.FieldType;
+import io.byssus.views.spec.ViewIndex.Nulls;
 import io.byssus.views.spec.ViewIndex.Order;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.StringJoiner;
+import java.util.stream.IntStream;
 
 /**
- * The entries of one index. An entry is a {@link Reference} from a document to the text of its
- * {@code by} field, so the entries with the same text are the records of one partition key. Their
- * sort keys consist of the ordered value and the document's key.
+ * The entries of one index. An entry is a {@link Reference} from a document to the texts of its
+ * {@code by} fields, so the entries with the same texts are the records of one partition key. Their
+ * sort keys consist of the ordered values and the document's key.
  */
 final class DocumentIndex {
-  /** The limit for both fields together. With escapes and the document's key, an entry fits. */
+  /** The limit for all fields together. With escapes and the document's key, an entry fits. */
   static final int MAX_BYTES = 1_024;
+
+  static final int MAX_ELEMENTS = 1_000;
+
+  /** The limit for a document's entries, so that those of all indexes fit into one record. */
+  static final int MAX_ENTRIES_KIB = 128;
 
   // Documents that are left out have entries under these keys, which no value has. They are
   // therefore counted exactly, also after restarts and corrections.
   static final RowKey MISTYPED = new RowKey("omitted", "mistyped");
   static final RowKey OVERSIZED = new RowKey("omitted", "oversized");
 
-  private static final Optional<FieldValue> CONSTANT =
-      Optional.of(new FieldValue(JsonToken.VALUE_STRING, ""));
+  /** Only a descending text that consists mostly of escaped characters exceeds this. */
+  private static final int MAX_ENCODED_BYTES = 2 * MAX_BYTES + 100;
 
   private final ViewIndex spec;
   private final Link link;
-  private final ValueType byType;
-  private final Optional<List<String>> by;
-  private final Optional<List<String>> orderBy;
+  private final List<ValueType> byTypes;
+  private final List<String> fields;
 
   /**
    * @param number the position in the view's list of indexes
@@ -45,23 +56,37 @@ final class DocumentIndex {
    */
   DocumentIndex(int number, ViewIndex spec, Optional<TableType> documents) {
     this.spec = spec;
-    this.byType =
-        spec.by()
-            .flatMap(field -> documents.map(type -> type(type, field)))
-            .orElse(ValueType.UNKNOWN);
-    Optional<String> ordered = spec.orderBy().map(Order::field);
+    this.fields = spec.fields();
+    this.byTypes =
+        spec.by().stream()
+            .map(field -> documents.map(all -> type(all, field)).orElse(ValueType.UNKNOWN))
+            .toList();
+    Optional<String> ordered = spec.orderBy().stream().map(Order::field).findFirst();
     this.link =
         new Link(number, IndexPlan.DOCUMENTS, List.of(), List.of(), number + 1, ordered, documents);
-    this.by = spec.by().map(ViewIndex::path);
-    this.orderBy = ordered.map(ViewIndex::path);
   }
 
-  static ValueType type(TableType documents, String field) {
-    ValueType type = documents.row();
-    for (String name : ViewIndex.path(field)) {
+  ValueType type(TableType documents, String field) {
+    return spec.isInElement(field)
+        ? type(type(documents.row(), list()).item(), inElement(field))
+        : type(documents.row(), ViewIndex.path(field));
+  }
+
+  private static ValueType type(ValueType outer, List<String> path) {
+    ValueType type = outer;
+    for (String name : path) {
       type = type.field(name);
     }
     return type;
+  }
+
+  private List<String> list() {
+    return ViewIndex.path(spec.each().orElseThrow());
+  }
+
+  private List<String> inElement(String field) {
+    List<String> path = ViewIndex.path(field);
+    return path.subList(list().size(), path.size());
   }
 
   ViewIndex spec() {
@@ -72,37 +97,108 @@ final class DocumentIndex {
     return link;
   }
 
-  /** The key under which the entries for a text of {@code by} are stored. */
-  RowKey target(String text) {
-    return new RowKey(Values.key(text, byType), "");
+  /** The key under which the entries for one text of each {@code by} field are stored. */
+  RowKey target(List<String> texts) {
+    var key = new StringJoiner("/");
+    for (int i = 0; i < texts.size(); i++) {
+      String text = Values.key(texts.get(i), byTypes.get(i));
+      key.add(texts.size() == 1 ? text : RowKey.escaped(text));
+    }
+    return new RowKey(key.toString(), "");
   }
 
   RowId row(RowKey target) {
     return new RowId(link.to(), target);
   }
 
-  /** The entry of a document; empty if an indexed field is missing or null. */
-  Optional<Reference> entry(byte[] document) {
-    Optional<FieldValue> group = by.isEmpty() ? CONSTANT : FieldValue.read(document, by.get());
-    Optional<FieldValue> value =
-        orderBy.isEmpty() ? CONSTANT : FieldValue.read(document, orderBy.get());
-    return group.isEmpty() || value.isEmpty()
-        ? Optional.empty()
-        : Optional.of(entry(group.get(), value.get()));
+  /** The distinct entries of a document. */
+  List<Reference> entries(byte[] document) {
+    if (spec.each().isEmpty()) {
+      return entry(fields.stream().map(field -> read(document, field)).toList()).stream().toList();
+    }
+    Optional<FieldValue> list = FieldValue.read(document, list());
+    if (list.isEmpty()) {
+      return List.of();
+    }
+    return list.get().token() == JsonToken.START_ARRAY
+        ? elementEntries(document)
+        : List.of(omitted(MISTYPED));
   }
 
-  private Reference entry(FieldValue group, FieldValue value) {
-    if (bytes(target(group.text()).partitionKey()) + bytes(value.text()) > MAX_BYTES) {
-      return new Reference(link, "", OVERSIZED);
+  private static Optional<FieldValue> read(byte[] document, String field) {
+    return FieldValue.read(document, ViewIndex.path(field));
+  }
+
+  private List<Reference> elementEntries(byte[] document) {
+    List<List<Optional<FieldValue>>> columns = new ArrayList<>();
+    for (String field : fields) {
+      columns.add(
+          spec.isInElement(field)
+              ? FieldValue.readEach(document, list(), inElement(field), MAX_ELEMENTS + 1)
+              : Collections.nCopies(MAX_ELEMENTS + 1, read(document, field)));
     }
-    FieldType type = spec.orderBy().map(Order::type).orElse(FieldType.TEXT);
-    boolean fits =
-        group.isScalar()
-            && value.isScalar()
-            && (type != FieldType.TEXT || value.token() == JsonToken.VALUE_STRING);
-    Optional<String> order = fits ? IndexOrder.encode(type, value.text()) : Optional.empty();
-    return new Reference(
-        link, order.orElse(""), order.isPresent() ? target(group.text()) : MISTYPED);
+    int elements = columns.stream().mapToInt(List::size).min().orElseThrow();
+    if (elements > MAX_ELEMENTS) {
+      return List.of(omitted(OVERSIZED));
+    }
+    List<Reference> entries =
+        IntStream.range(0, elements)
+            .mapToObj(i -> entry(columns.stream().map(column -> column.get(i)).toList()))
+            .flatMap(Optional::stream)
+            .distinct()
+            .toList();
+    int stored = JsonValues.write(entries.stream().map(Reference::text).toList()).length;
+    return stored > MAX_ENTRIES_KIB * 1_024 ? List.of(omitted(OVERSIZED)) : entries;
+  }
+
+  /** The entry for a value of each field; empty if one is null and has no place in the index. */
+  private Optional<Reference> entry(List<Optional<FieldValue>> values) {
+    List<Optional<FieldValue>> group = values.subList(0, byTypes.size());
+    List<Optional<FieldValue>> ordered = values.subList(byTypes.size(), values.size());
+    boolean omitsNulls = spec.orderBy().stream().anyMatch(one -> one.nulls() == Nulls.OMITTED);
+    if ((omitsNulls ? values : group).stream().anyMatch(Optional::isEmpty)) {
+      return Optional.empty();
+    }
+    RowKey target = target(group.stream().map(value -> value.orElseThrow().text()).toList());
+    int size = ordered.stream().flatMap(Optional::stream).mapToInt(one -> bytes(one.text())).sum();
+    if (bytes(target.partitionKey()) + size > MAX_BYTES) {
+      return Optional.of(omitted(OVERSIZED));
+    }
+    Optional<String> order = order(ordered);
+    if (order.isEmpty()
+        || !values.stream().flatMap(Optional::stream).allMatch(FieldValue::isScalar)) {
+      return Optional.of(omitted(MISTYPED));
+    }
+    return Optional.of(
+        bytes(OrderedText.escaped(target.partitionKey()) + order.get()) > MAX_ENCODED_BYTES
+            ? omitted(OVERSIZED)
+            : new Reference(link, order.get(), target));
+  }
+
+  /** Encodes the ordered values; empty if one does not have its field's type. */
+  private Optional<String> order(List<Optional<FieldValue>> values) {
+    var order = new StringBuilder();
+    for (int i = 0; i < values.size(); i++) {
+      Order field = spec.orderBy().get(i);
+      Optional<String> encoded =
+          values.get(i).isEmpty()
+              ? Optional.of(IndexOrder.encodeNull(field))
+              : values
+                  .get(i)
+                  .filter(
+                      one ->
+                          field.type() != FieldType.TEXT || one.token() == JsonToken.VALUE_STRING)
+                  .flatMap(one -> IndexOrder.encode(field, one.text()));
+      if (encoded.isEmpty()) {
+        return encoded;
+      }
+      order.append(encoded.get());
+    }
+    return Optional.of(order.toString());
+  }
+
+  private Reference omitted(RowKey reason) {
+    return new Reference(link, "", reason);
   }
 
   static int bytes(String text) {

@@ -2,10 +2,12 @@ package io.byssus.views.index;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -31,17 +33,50 @@ record FieldValue(JsonToken token, String text) {
   static Optional<FieldValue> read(byte[] document, List<String> path) {
     try (JsonParser json = JSON.createParser(document)) {
       json.nextToken();
-      for (String name : path) {
-        if (!enter(json, name)) {
-          return Optional.empty();
+      return read(json, path);
+    } catch (IOException e) {
+      throw invalid(e);
+    }
+  }
+
+  /**
+   * Reads a field of each element of a list, which must exist.
+   *
+   * @param path from an element to the field
+   * @param limit the maximum number of elements to read
+   */
+  static List<Optional<FieldValue>> readEach(
+      byte[] document, List<String> list, List<String> path, int limit) {
+    try (JsonParser json = JSON.createParser(document)) {
+      json.nextToken();
+      read(json, list);
+      JsonStreamContext elements = json.getParsingContext();
+      List<Optional<FieldValue>> values = new ArrayList<>();
+      while (values.size() < limit && json.nextToken() != JsonToken.END_ARRAY) {
+        values.add(read(json, path));
+        while (json.getParsingContext() != elements) {
+          json.nextToken();
         }
       }
-      return json.currentToken() == JsonToken.VALUE_NULL
-          ? Optional.empty()
-          : Optional.of(new FieldValue(json.currentToken(), json.getText()));
+      return values;
     } catch (IOException e) {
-      throw new UncheckedIOException("a document of the view is not valid JSON", e);
+      throw invalid(e);
     }
+  }
+
+  private static Optional<FieldValue> read(JsonParser json, List<String> path) throws IOException {
+    for (String name : path) {
+      if (!enter(json, name)) {
+        return Optional.empty();
+      }
+    }
+    return json.currentToken() == JsonToken.VALUE_NULL
+        ? Optional.empty()
+        : Optional.of(new FieldValue(json.currentToken(), json.getText()));
+  }
+
+  private static UncheckedIOException invalid(IOException cause) {
+    return new UncheckedIOException("a document of the view is not valid JSON", cause);
   }
 
   /** Moves from the start of an object to the value of one of its fields. */

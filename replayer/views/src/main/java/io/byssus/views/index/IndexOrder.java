@@ -1,24 +1,75 @@
 package io.byssus.views.index;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.io.BaseEncoding;
 import io.byssus.expressions.TimeOrder;
 import io.byssus.tables.types.OrderedText;
 import io.byssus.tables.types.Values;
 import io.byssus.views.spec.ViewIndex.FieldType;
+import io.byssus.views.spec.ViewIndex.Nulls;
+import io.byssus.views.spec.ViewIndex.Order;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Encodes the values of an ordered field as texts whose UTF-8 bytes have the same order. The texts
+ * Encodes the values of ordered fields as texts whose UTF-8 bytes have the index's order. The texts
  * are stored in the entries of running views, so they must not change.
+ *
+ * <p>A field that omits nulls is the only one, and its text is just the value's. Any other field's
+ * text begins with a mark for null or a value, and is not a prefix of another text, so that the
+ * texts of several fields can follow each other.
  */
 final class IndexOrder {
   /** As milliseconds, these are times before March 1973. */
   private static final Pattern YEAR_OR_SECONDS = Pattern.compile("[1-9]\\d{0,10}");
 
+  private static final String NULL_FIRST = "0";
+  private static final String VALUE = "1";
+  private static final String NULL_LAST = "2";
+
+  /** Ends a value. It precedes everything by which an escaped text can continue. */
+  private static final String VALUE_END = "\1\1";
+
+  /** Its alphabet keeps the order of the bytes. */
+  private static final BaseEncoding BASE32 = BaseEncoding.base32Hex().omitPadding();
+
   private IndexOrder() {}
 
-  /** Encodes a value; empty if it is not of the type. */
-  static Optional<String> encode(FieldType type, String value) {
+  /** Encodes a value; empty if it is not of the field's type. */
+  static Optional<String> encode(Order field, String value) {
+    Optional<String> ascending = encode(field.type(), value);
+    return field.nulls() == Nulls.OMITTED
+        ? ascending
+        : ascending
+            .map(text -> text + VALUE_END)
+            .map(text -> VALUE + (field.descending() ? inverted(text) : text));
+  }
+
+  private static String inverted(String text) {
+    return BASE32.encode(OrderedText.inverted(text.getBytes(UTF_8)));
+  }
+
+  static String encodeNull(Order field) {
+    return field.nulls() == Nulls.FIRST ? NULL_FIRST : NULL_LAST;
+  }
+
+  /** A text that follows all entries whose first field has this encoding, and precedes the next. */
+  static String after(Order field, String encoded) {
+    return encoded + (field.nulls() == Nulls.OMITTED ? "\1" : "~");
+  }
+
+  /** A text that precedes the entries whose first field is not null. */
+  static String valuesStart(Order field) {
+    return field.nulls() == Nulls.OMITTED ? "" : VALUE;
+  }
+
+  /** A text that follows the entries whose first field is not null; empty if nothing follows. */
+  static Optional<String> valuesEnd(Order field) {
+    return Optional.of(NULL_LAST).filter(any -> field.nulls() != Nulls.OMITTED);
+  }
+
+  private static Optional<String> encode(FieldType type, String value) {
     return switch (type) {
       case NUMBER -> Values.numberOrder(value);
       case TEXT -> Optional.of(OrderedText.escaped(value));

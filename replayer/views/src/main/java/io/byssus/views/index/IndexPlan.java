@@ -20,7 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * The indexes of a view, as a {@link RowIndexer} maintains them. The row that is mirrored for a
@@ -53,6 +52,11 @@ public final class IndexPlan implements RowIndexer.Links {
     return indexes;
   }
 
+  /** The type of the documents. */
+  TableType documents() {
+    return documents.orElse(TableType.UNKNOWN);
+  }
+
   /**
    * The row to mirror for a state of a document.
    *
@@ -65,7 +69,10 @@ public final class IndexPlan implements RowIndexer.Links {
   private ByteString entries(ByteString document) {
     byte[] json = document.toByteArray();
     List<String> entries =
-        indexes.stream().flatMap(index -> index.entry(json).stream()).map(Reference::text).toList();
+        indexes.stream()
+            .flatMap(index -> index.entries(json).stream())
+            .map(Reference::text)
+            .toList();
     return ByteString.copyFrom(JsonValues.write(Map.of(ENTRIES, entries)));
   }
 
@@ -88,7 +95,7 @@ public final class IndexPlan implements RowIndexer.Links {
     List<String> warnings = new ArrayList<>();
     for (DocumentIndex index : indexes) {
       ViewIndex spec = index.spec();
-      Stream.concat(spec.by().stream(), spec.orderBy().map(ViewIndex.Order::field).stream())
+      spec.fields().stream()
           .flatMap(
               field ->
                   documents
@@ -96,7 +103,7 @@ public final class IndexPlan implements RowIndexer.Links {
                           type ->
                               Values.collationWarning(
                                   "the field " + field + " of index " + spec.name(),
-                                  DocumentIndex.type(type, field)))
+                                  index.type(type, field)))
                       .stream())
           .forEach(warnings::add);
     }
@@ -124,11 +131,29 @@ public final class IndexPlan implements RowIndexer.Links {
     List<String> rules = new ArrayList<>();
     if (scan.target().key().equals(DocumentIndex.OVERSIZED)) {
       rules.add("the indexed fields may have at most 1 KiB together");
+      index
+          .each()
+          .ifPresent(
+              list ->
+                  rules.add(
+                      String.format(
+                          Locale.ROOT,
+                          "%s at most %,d elements, whose entries have at most %d KiB",
+                          list,
+                          DocumentIndex.MAX_ELEMENTS,
+                          DocumentIndex.MAX_ENTRIES_KIB)));
     } else {
-      index.by().ifPresent(by -> rules.add(by + " must be text, a number or a boolean"));
+      index.each().ifPresent(list -> rules.add(list + " must be a list"));
+      for (String by : index.by()) {
+        String name = index.isInElement(by) ? "each element's " + by : by;
+        rules.add(name + " must be text, a number or a boolean");
+      }
+      if (index.each().isEmpty() && !index.by().isEmpty()) {
+        rules.add("a list needs 'each'");
+      }
       index
           .orderBy()
-          .ifPresent(by -> rules.add(by.field() + " must be " + IndexOrder.describe(by.type())));
+          .forEach(by -> rules.add(by.field() + " must be " + IndexOrder.describe(by.type())));
     }
     return String.format(
         Locale.ROOT,
@@ -138,7 +163,12 @@ public final class IndexPlan implements RowIndexer.Links {
         Math.min(entries.size(), MAX_COUNTED),
         scan.target().key().sortKey(),
         entries.size() == 1 ? "" : "s",
-        first.partitionKey() + (first.sortKey().isEmpty() ? "" : "/" + first.sortKey()),
+        show(first),
         String.join(", and ", rules));
+  }
+
+  /** A document's key, for messages. */
+  static String show(RowKey key) {
+    return key.partitionKey() + (key.sortKey().isEmpty() ? "" : "/" + key.sortKey());
   }
 }

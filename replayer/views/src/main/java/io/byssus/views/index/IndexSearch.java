@@ -9,37 +9,48 @@ import io.byssus.model.GrpcErrors;
 import io.byssus.model.Limits;
 import io.byssus.proto.kv.v1.Consistency;
 import io.byssus.proto.kv.v1.Key;
+import io.byssus.proto.kv.v1.KeyError;
 import io.byssus.proto.kv.v1.KeyResult;
 import io.byssus.proto.kv.v1.MultiGetRequest;
 import io.byssus.proto.kv.v1.MultiScanRequest;
 import io.byssus.proto.kv.v1.ReadOptions;
-import io.byssus.proto.kv.v1.ScanRecord;
 import io.byssus.proto.kv.v1.ScanRequest;
-import io.byssus.proto.kv.v1.ScanResponse;
 import io.byssus.proto.kv.v1.ScanResult;
 import io.byssus.proto.views.v1.FindResponse;
 import io.byssus.tables.RowKey;
 import io.grpc.Context;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 
 /**
  * Reads a page of an index: scans its entries, and fetches their documents. Entries and documents
- * are written independently, so a document is returned only if it still produces its entry.
+ * are written independently, so a document is returned only if it still produces its entry. With a
+ * filter, both steps are repeated until the page is full or its budget is used up.
  */
 public final class IndexSearch {
   /** The number of documents of the maximum size that fit into a response. */
   private static final int ALWAYS_FIT = Limits.MAX_RESPONSE_BYTES / Limits.MAX_VALUE_BYTES - 1;
 
+  /** The bytes of documents after which a page ends early. */
+  private static final long MAX_SCANNED_BYTES = 32 << 20;
+
   /** Read for an empty page, because only reads of documents count towards the view's quota. */
-  private static final Key ANY_KEY = key(new RowKey("-", ""));
+  private static final RowKey ANY_KEY = new RowKey("-", "");
 
   private final StoreReads reads;
+  private final Executor filters;
 
-  /** Creates a search of the store. */
-  public IndexSearch(StoreReads reads) {
+  /**
+   * Creates a search of the store.
+   *
+   * @param filters runs queries that have a filter, which would delay a network thread
+   */
+  public IndexSearch(StoreReads reads, Executor filters) {
     this.reads = reads;
+    this.filters = filters;
   }
 
   /**
@@ -48,8 +59,16 @@ public final class IndexSearch {
    * @throws ByssusException INVALID_REQUEST if the query does not fit the generation's indexes
    */
   public CompletableFuture<FindResponse> find(IndexQuery query, IndexedGeneration generation) {
-    Page page = new Page(query, generation);
-    return query.scan(page.index).map(page::scan).orElseGet(page::empty).thenApply(page::withAge);
+    return new Page(query, generation).read();
+  }
+
+  private void filter(Runnable step) {
+    try {
+      filters.execute(step);
+    } catch (RejectedExecutionException e) {
+      throw new ByssusException(
+          ErrorCode.OVERLOADED, "too many queries with a filter are pending; try again", e);
+    }
   }
 
   private static Key key(RowKey document) {
@@ -59,27 +78,77 @@ public final class IndexSearch {
         .build();
   }
 
-  private static boolean didNotFit(KeyResult result) {
-    return result.getError().getReason().equals(ErrorCode.OVERLOADED.name());
+  /** Whether the store may have left a result out of a response that was full. */
+  static boolean didNotFit(KeyError error) {
+    return error.getReason().equals(ErrorCode.OVERLOADED.name());
   }
 
   private final class Page {
     private final IndexQuery query;
     private final IndexedGeneration generation;
     private final DocumentIndex index;
+    private final IndexRange range;
+    private final EntryMerge merge;
+    private final Executor inCall;
     private final ResultAge age = new ResultAge();
-    private final Executor inCall = Context.current().fixedContextExecutor(Runnable::run);
+    private final FindResponse.Builder response = FindResponse.newBuilder();
+    private Optional<DocumentFilter> filter = Optional.empty();
+    private int scanned;
+    private long scannedBytes;
+    private long responseBytes;
+
+    /** The last entry that was examined. */
+    private ByteString last;
 
     Page(IndexQuery query, IndexedGeneration generation) {
       this.query = query;
       this.generation = generation;
       this.index = query.index(generation.plan());
+      this.range = new IndexRange(query.request(), index);
+      if (!query.lastEntry().map(range::contains).orElse(true)) {
+        throw IndexQuery.foreignToken();
+      }
+      boolean plain = query.request().getFilter().isEmpty();
+      this.inCall =
+          Context.current().fixedContextExecutor(plain ? Runnable::run : IndexSearch.this::filter);
+      this.merge = new EntryMerge(range, query.lastEntry(), this::scan, inCall);
+    }
+
+    CompletableFuture<FindResponse> read() {
+      return CompletableFuture.runAsync(this::compileFilter, inCall)
+          .thenComposeAsync(compiled -> round(), inCall);
+    }
+
+    private void compileFilter() {
+      filter =
+          Optional.of(query.request().getFilter())
+              .filter(text -> !text.isEmpty())
+              .map(
+                  text ->
+                      new DocumentFilter(
+                          text, query.request().getParams(), generation.plan().documents()));
+    }
+
+    private CompletableFuture<FindResponse> round() {
+      return merge
+          .take(wanted())
+          .thenComposeAsync(entries -> entries.isEmpty() ? empty() : fetch(entries), inCall);
+    }
+
+    /** The number of entries that should fill the page, at the share that has passed so far. */
+    private int wanted() {
+      int found = response.getDocumentsCount();
+      long missing = (long) query.limit() - found;
+      long estimate =
+          scanned == 0 ? missing : 1 + missing * scanned * 5 / (4L * Math.max(1, found));
+      return (int)
+          Math.min(estimate, Math.min(Limits.MAX_MULTI_GET_KEYS, query.scanLimit() - scanned));
     }
 
     /** The read defaults of the documents' namespace also apply to the entries. */
     private ReadOptions options() {
       var defaults = generation.documents().getReadDefaults();
-      return query.isLinearizable()
+      return query.request().getLinearizable()
           ? ReadOptions.newBuilder().setConsistency(Consistency.LINEARIZABLE).build()
           : ReadOptions.newBuilder()
               .setConsistency(defaults.getConsistency())
@@ -87,96 +156,120 @@ public final class IndexSearch {
               .build();
     }
 
-    CompletableFuture<FindResponse> scan(ScanRequest scan) {
-      MultiScanRequest request =
-          MultiScanRequest.newBuilder()
-              .setNamespace(generation.names().indexNamespace())
-              .setOptions(options())
-              .addScans(scan)
-              .build();
+    private CompletableFuture<List<ScanResult>> scan(List<ScanRequest> scans) {
       return reads
-          .multiScan(request)
-          .thenComposeAsync(response -> scanned(scan, response.getResults(0)), inCall);
+          .multiScan(
+              MultiScanRequest.newBuilder()
+                  .setNamespace(generation.names().indexNamespace())
+                  .setOptions(options())
+                  .addAllScans(scans)
+                  .build())
+          .thenApply(
+              answer -> {
+                answer.getResultsList().stream()
+                    .filter(ScanResult::hasPage)
+                    .forEach(result -> age.add(result.getPage().getContext()));
+                return answer.getResultsList();
+              });
     }
 
-    private CompletableFuture<FindResponse> scanned(ScanRequest scan, ScanResult result) {
-      if (result.hasError()) {
-        throw GrpcErrors.fromKeyError(result.getError());
-      }
-      ScanResponse page = result.getPage();
-      age.add(page.getContext());
-      ByteString next = page.getNextPageToken();
-      if (page.getRecordsCount() == 0) {
-        return next.isEmpty() ? empty() : scan(scan.toBuilder().setPageToken(next).build());
-      }
-      List<ByteString> entries =
-          page.getRecordsList().stream().limit(query.limit()).map(ScanRecord::getSortKey).toList();
-      return fetch(entries, page.getRecordsCount() > entries.size() || !next.isEmpty());
+    private CompletableFuture<FindResponse> empty() {
+      boolean metered =
+          generation.documents().hasQuota() || generation.documents().getCallerLimitsCount() > 0;
+      return metered && scanned == 0
+          ? get(List.of(ANY_KEY)).thenApply(charged -> end(false))
+          : CompletableFuture.completedFuture(end(false));
     }
 
-    CompletableFuture<FindResponse> empty() {
-      return generation.documents().hasQuota() || generation.documents().getCallerLimitsCount() > 0
-          ? get(List.of(ANY_KEY)).thenApply(charged -> FindResponse.getDefaultInstance())
-          : CompletableFuture.completedFuture(FindResponse.getDefaultInstance());
-    }
-
-    private CompletableFuture<List<KeyResult>> get(List<Key> keys) {
+    private CompletableFuture<List<KeyResult>> get(List<RowKey> keys) {
       return reads
           .multiGet(
               MultiGetRequest.newBuilder()
                   .setNamespace(generation.names().documentNamespace())
                   .setOptions(options())
-                  .addAllKeys(keys)
+                  .addAllKeys(keys.stream().map(IndexSearch::key).toList())
                   .build())
           .thenApply(
-              response -> {
-                response.getContextsList().forEach(age::add);
-                return response.getResultsList();
+              answer -> {
+                answer.getContextsList().forEach(age::add);
+                return answer.getResultsList();
               });
     }
 
-    FindResponse withAge(FindResponse page) {
-      FindResponse.Builder whole = page.toBuilder();
-      age.millis().ifPresent(whole::setResultAgeMs);
-      return whole.build();
-    }
-
-    private CompletableFuture<FindResponse> fetch(List<ByteString> entries, boolean more) {
-      List<Key> keys =
-          entries.stream().map(entry -> key(index.link().key(entry.toStringUtf8()))).toList();
+    private CompletableFuture<FindResponse> fetch(List<ByteString> entries) {
+      List<RowKey> keys =
+          entries.stream().map(entry -> index.link().key(entry.toStringUtf8())).toList();
       return get(keys)
           .thenComposeAsync(
               results ->
-                  didNotFit(results.get(0)) && entries.size() > ALWAYS_FIT
-                      ? fetch(entries.subList(0, ALWAYS_FIT), true)
-                      : CompletableFuture.completedFuture(response(entries, keys, results, more)),
-              inCall);
+                  didNotFit(results.get(0).getError()) && keys.size() > ALWAYS_FIT
+                      ? get(keys.subList(0, ALWAYS_FIT))
+                      : CompletableFuture.completedFuture(results),
+              inCall)
+          .thenComposeAsync(results -> examine(entries, keys, results), inCall);
     }
 
-    /** The page ends before the first document that did not fit into the store's response. */
-    private FindResponse response(
-        List<ByteString> entries, List<Key> keys, List<KeyResult> results, boolean more) {
-      FindResponse.Builder response = FindResponse.newBuilder();
+    /** The page ends before the first document that did not fit into a response. */
+    private CompletableFuture<FindResponse> examine(
+        List<ByteString> entries, List<RowKey> keys, List<KeyResult> results) {
       int done = 0;
-      for (; done < entries.size() && (done == 0 || !didNotFit(results.get(done))); done++) {
-        KeyResult result = results.get(done);
-        if (result.hasError()) {
-          throw GrpcErrors.fromKeyError(result.getError());
-        }
-        ByteString json = result.getRecord().getValue();
-        if (result.hasRecord()
-            && query.matches(index, entries.get(done).toStringUtf8(), json.toByteArray())) {
-          response
-              .addDocumentsBuilder()
-              .setPartitionKeyBytes(keys.get(done).getPartitionKey())
-              .setSortKeyBytes(keys.get(done).getSortKey())
-              .setJsonBytes(json);
-        }
+      while (done < results.size()
+          && !isFull()
+          && !isOverBudget()
+          && fits(results.get(done), done)) {
+        examine(entries.get(done), keys.get(done), results.get(done));
+        done++;
       }
-      if (more || done < entries.size()) {
-        response.setNextPageToken(
-            query.token(generation.names().generation(), entries.get(done - 1)));
+      boolean more = done < entries.size() || merge.hasMore();
+      boolean stopped = more && !isFull() && (isOverBudget() || merge.isOverBudget());
+      if (more && done == entries.size() && filter.isPresent() && !isFull() && !stopped) {
+        return round();
       }
+      response.setScanLimitReached(stopped);
+      return CompletableFuture.completedFuture(end(more));
+    }
+
+    private boolean fits(KeyResult result, int position) {
+      return (position == 0 || !didNotFit(result.getError()))
+          && responseBytes + result.getSerializedSize() <= Limits.MAX_RESPONSE_BYTES;
+    }
+
+    private void examine(ByteString entry, RowKey key, KeyResult result) {
+      if (result.hasError()) {
+        throw GrpcErrors.fromKeyError(result.getError());
+      }
+      ByteString json = result.getRecord().getValue();
+      last = entry;
+      scanned++;
+      scannedBytes += json.size();
+      byte[] document = json.toByteArray();
+      if (result.hasRecord()
+          && range.returns(entry, key, document)
+          && filter.map(each -> each.holds(key, document)).orElse(true)) {
+        response
+            .addDocumentsBuilder()
+            .setPartitionKey(key.partitionKey())
+            .setSortKey(key.sortKey())
+            .setJsonBytes(json);
+        responseBytes += json.size() + key.bytes();
+      }
+    }
+
+    private boolean isFull() {
+      return response.getDocumentsCount() == query.limit();
+    }
+
+    private boolean isOverBudget() {
+      return scanned >= query.scanLimit()
+          || scannedBytes >= MAX_SCANNED_BYTES
+          || filter.filter(DocumentFilter::isOverBudget).isPresent();
+    }
+
+    private FindResponse end(boolean more) {
+      if (more) {
+        response.setNextPageToken(query.token(generation.names().generation(), last));
+      }
+      age.millis().ifPresent(response::setResultAgeMs);
       return response.build();
     }
   }

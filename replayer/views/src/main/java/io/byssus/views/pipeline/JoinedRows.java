@@ -91,7 +91,11 @@ final class JoinedRows {
       level = join(level);
     }
     weighted.forEach(row -> row.keySet().removeIf(Comparison::isWeightField));
-    return bytes() <= mostBytes ? Optional.of(roots) : Optional.empty();
+    if (bytes() > mostBytes) {
+      return Optional.empty();
+    }
+    roots.values().removeIf(row -> !plan.keeps(row));
+    return Optional.of(roots);
   }
 
   /** How much was read. */

@@ -22,6 +22,9 @@ import java.util.Set;
 public final class RowIndexer {
   private static final Optional<ByteString> PRESENT = Optional.of(ByteString.EMPTY);
 
+  /** In JSON, a character takes up to six bytes. */
+  private static final int MAX_OWED_CHARACTERS = 32 * 1_024;
+
   private final Links links;
   private final RowStore store;
   private final Optional<Joins> joins;
@@ -111,9 +114,24 @@ public final class RowIndexer {
    */
   public void index(List<Changes> batches) {
     List<Move> moves = read(batches);
+    for (Move move : moves) {
+      if (owesTooMuch(move)) {
+        store.write(move.gone().stream().map(gone -> write(move, gone, Optional.empty())).toList());
+      }
+    }
     store.write(writes(moves));
     joins.ifPresent(view -> view.notifications.send(affected(moves)));
     store.write(leftovers(moves));
+  }
+
+  /**
+   * Whether a row could not list all the references that it gives up, as after many changes of an
+   * indexed list. If no documents are notified, it is enough to delete them before the row changes.
+   */
+  private boolean owesTooMuch(Move move) {
+    return joins.isEmpty()
+        && !move.before.isEmpty()
+        && move.gone().stream().mapToInt(gone -> gone.text().length()).sum() > MAX_OWED_CHARACTERS;
   }
 
   List<Move> read(List<Changes> batches) {
@@ -164,7 +182,7 @@ public final class RowIndexer {
   List<RowWrite> writes(List<Move> moves) {
     List<RowWrite> writes = new ArrayList<>();
     for (Move move : moves) {
-      Set<Reference> gone = move.gone();
+      Set<Reference> gone = owesTooMuch(move) ? Set.of() : move.gone();
       List<String> owed = gone.stream().map(Reference::text).toList();
       writes.add(write(move, Optional.of(new MirroredRow(move.state.json(), owed).toValue())));
       for (Reference reference : move.now) {

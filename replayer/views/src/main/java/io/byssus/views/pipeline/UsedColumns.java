@@ -24,6 +24,7 @@ public final class UsedColumns {
   public UsedColumns(ViewSpec spec, ViewLayout layout) {
     addJoins(spec.root(), spec.joins(), layout.joins().iterator());
     addExpressions(spec.where(), spec.root(), List.of());
+    addExpressions(spec.having(), spec.root(), spec.joins());
     addExpressions(
         spec.document().isEmpty() ? RowExpression.ROW : spec.document(), spec.root(), spec.joins());
   }

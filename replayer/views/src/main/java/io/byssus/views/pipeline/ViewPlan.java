@@ -38,6 +38,7 @@ public final class ViewPlan {
   private final List<ViewTable> tables = new ArrayList<>();
   private final List<Link> links = new ArrayList<>();
   private final List<JoinNode> nodes = new ArrayList<>();
+  private final Optional<RowFilter> having;
   private final LongAdder filterFailures = new LongAdder();
   private volatile String filterProblem = "";
   private volatile String problem = "";
@@ -56,7 +57,13 @@ public final class ViewPlan {
                 spec.where(),
                 spec.root(),
                 spec.joins(),
-                "documents are omitted because the view's"));
+                "documents are omitted because the view's 'where'"));
+    having =
+        filter(
+            spec.having(),
+            spec.root(),
+            spec.joins(),
+            "documents are omitted because the view's 'having'");
     nodes.add(root);
     Iterator<JoinKey> keys = layout.joins().iterator();
     spec.joins().forEach(join -> add(root, join, keys));
@@ -91,7 +98,10 @@ public final class ViewPlan {
             Optional.of(link),
             Optional.of(join),
             filter(
-                where, join.table(), join.joins(), "joined rows are omitted because the join's"));
+                where,
+                join.table(),
+                join.joins(),
+                "joined rows are omitted because the join's 'where'"));
     nodes.add(node);
     return node;
   }
@@ -100,7 +110,7 @@ public final class ViewPlan {
       String where, ViewTable table, List<ViewJoin> joins, String consequence) {
     Consumer<String> failures =
         reason -> {
-          filterProblem = consequence + " 'where' filter failed on them: " + reason;
+          filterProblem = consequence + " filter failed on them: " + reason;
           filterFailures.increment();
         };
     return where.equals(JoinNode.ALL)
@@ -108,6 +118,11 @@ public final class ViewPlan {
         : Optional.of(
             new RowFilter(
                 DocumentType.compiler(table, joins, layout, true).apply(where), failures));
+  }
+
+  /** Whether a root row with its joined rows passes the view's {@code having}. */
+  boolean keeps(Map<String, Object> joined) {
+    return having.isEmpty() || having.get().holds(joined);
   }
 
   private int table(ViewTable table) {

@@ -62,8 +62,9 @@ final class CatalogCheck implements TableCheck {
   }
 
   @Override
-  public Optional<String> problem(String expression, ViewTable table, List<ViewJoin> joins) {
-    return problem(expression, shape(table, joins), false);
+  public Optional<String> problem(
+      String expression, ViewTable table, List<ViewJoin> joins, boolean condition) {
+    return problem(expression, shape(table, joins), condition);
   }
 
   private Optional<String> problem(String expression, ValueShape row, boolean condition) {

@@ -41,6 +41,7 @@ final class ExpressionCheck {
     ViewSpec spec = catalog.spec();
     check(spec.where(), spec.root(), List.of(), true);
     spec.allJoins().forEach(join -> check(join.where(), join.table(), List.of(), true));
+    check(spec.having(), spec.root(), spec.joins(), true);
     checkDocument(spec.document(), spec);
     if (layout.types().isEmpty()) {
       checkReleasedRules(spec);

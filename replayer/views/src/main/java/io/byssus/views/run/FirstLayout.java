@@ -66,7 +66,10 @@ final class FirstLayout {
           catalog.layout(
               yaml, format, generation.typed() ? catalog.types(types::results) : Map.of());
     } catch (IOException e) {
-      boolean calculates = !spec.where().equals("true") || !spec.document().isEmpty();
+      boolean calculates =
+          !spec.where().equals("true")
+              || !spec.having().equals("true")
+              || !spec.document().isEmpty();
       if (calculates && format >= ViewCatalog.FORMAT_OF_NUMBERS && spec.joins().isEmpty()) {
         throw new IllegalStateException(
             "waiting for the database, because the view's expressions depend on its column types: "

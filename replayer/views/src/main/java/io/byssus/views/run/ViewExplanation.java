@@ -65,7 +65,9 @@ public final class ViewExplanation {
       text.append(
           document
               .map(json -> "document: " + new String(json, StandardCharsets.UTF_8))
-              .orElse("there is no document: its row does not exist, or 'where' excludes it"));
+              .orElse(
+                  "there is no document: its row does not exist, or 'where' or 'having' excludes"
+                      + " it"));
       return text.length() > MOST_LETTERS
           ? text.substring(0, MOST_LETTERS) + " …"
           : text.toString();

@@ -13,10 +13,10 @@ import io.byssus.proto.changes.v1.SubscribeRequest;
 import io.byssus.proto.changes.v1.SubscribeResponse;
 import io.byssus.proto.views.v1.AwaitChangesRequest;
 import io.byssus.proto.views.v1.AwaitChangesResponse;
-import io.byssus.proto.views.v1.FindRequest;
 import io.byssus.proto.views.v1.FindResponse;
 import io.byssus.proto.views.v1.GetFreshnessRequest;
 import io.byssus.proto.views.v1.GetFreshnessResponse;
+import io.byssus.proto.views.v1.QueryRequest;
 import io.byssus.proto.views.v1.ViewServiceGrpc;
 import io.byssus.proto.views.v1.WatchDocumentsRequest;
 import io.byssus.runtime.Rpcs;
@@ -51,6 +51,7 @@ public final class ViewService implements BindableService, AutoCloseable {
   private static final int MOST_CALLS = 32;
 
   private static final int MAX_WAITING_LOOKUPS = 256;
+  private static final int MAX_WAITING_FILTERS = 4_096;
   private static final long USUAL_WAIT_SECONDS = 10;
   private static final long FRESHNESS_WAIT_SECONDS = 3;
 
@@ -61,6 +62,8 @@ public final class ViewService implements BindableService, AutoCloseable {
   private final SubscriptionHost subscriptions;
   private final ExecutorService threads = Threads.pool("view-progress", MOST_CALLS, 0);
   private final ExecutorService lookups = Threads.pool("view-lookups", 2, MAX_WAITING_LOOKUPS);
+  private final ExecutorService filters =
+      Threads.pool("view-filters", Runtime.getRuntime().availableProcessors(), MAX_WAITING_FILTERS);
   private final IndexedGenerations indexed;
   private final IndexSearch search;
   private volatile boolean closed;
@@ -83,7 +86,7 @@ public final class ViewService implements BindableService, AutoCloseable {
                 ExpiringInputs.generation(
                     context.controlPlane(), new DefinitionName(ViewSpec.NAME, view), number),
             lookups);
-    this.search = new IndexSearch(context.reads());
+    this.search = new IndexSearch(context.reads(), filters);
   }
 
   @Override
@@ -91,7 +94,8 @@ public final class ViewService implements BindableService, AutoCloseable {
     return Rpcs.of(ViewServiceGrpc.getServiceDescriptor())
         .async(ViewServiceGrpc.getAwaitChangesMethod(), this::awaitChanges)
         .async(ViewServiceGrpc.getGetFreshnessMethod(), this::getFreshness)
-        .async(ViewServiceGrpc.getFindMethod(), this::find)
+        .async(ViewServiceGrpc.getFindMethod(), request -> find(IndexQuery.of(request)))
+        .async(ViewServiceGrpc.getQueryIndexMethod(), request -> find(IndexQuery.of(request)))
         .serverStream(ViewServiceGrpc.getWatchDocumentsMethod(), this::watchDocuments)
         .build();
   }
@@ -142,8 +146,8 @@ public final class ViewService implements BindableService, AutoCloseable {
         });
   }
 
-  private CompletableFuture<FindResponse> find(FindRequest request) {
-    IndexQuery query = IndexQuery.of(request);
+  private CompletableFuture<FindResponse> find(IndexQuery query) {
+    QueryRequest request = query.request();
     return indexed
         .find(request.getView(), query.generation())
         .thenComposeAsync(
@@ -232,6 +236,7 @@ public final class ViewService implements BindableService, AutoCloseable {
     closed = true;
     threads.shutdownNow();
     lookups.shutdownNow();
+    filters.shutdownNow();
     if (topics != null) {
       topics.close();
     }

@@ -24,8 +24,13 @@ public interface TableCheck {
    */
   default void checkJoin(Section settings, ViewJoin join, ViewTable above) {}
 
-  /** What is wrong with a valid expression over a table's row and its joins; empty: nothing. */
-  default Optional<String> problem(String expression, ViewTable table, List<ViewJoin> joins) {
+  /**
+   * What is wrong with a valid expression over a table's row and its joins; empty: nothing.
+   *
+   * @param condition whether the expression is a filter
+   */
+  default Optional<String> problem(
+      String expression, ViewTable table, List<ViewJoin> joins, boolean condition) {
     return Optional.empty();
   }
 }

@@ -1,7 +1,7 @@
 package io.byssus.views.spec;
 
+import io.byssus.runtime.config.OneOrMore;
 import io.byssus.runtime.config.Section;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -9,38 +9,63 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
- * An index on the documents of a view. It has at least one of the two fields.
+ * An index on the documents of a view. It has at least one field.
  *
- * @param by the field that a query selects by equality
- * @param orderBy the field by which the selected documents are ordered
+ * @param each a list for whose every element the document is indexed. In the other fields, the
+ *     list's name stands for the element
+ * @param by the fields that a query selects by equality
+ * @param orderBy the fields by which the selected documents are ordered
+ * @param composite whether the definition uses a form that format 4 does not have
  */
-public record ViewIndex(String name, Optional<String> by, Optional<Order> orderBy) {
+public record ViewIndex(
+    String name, Optional<String> each, List<String> by, List<Order> orderBy, boolean composite) {
+  /** The limit for {@code by}, and for {@code orderBy}. */
+  public static final int MAX_FIELDS = 8;
+
   private static final int MAX_INDEXES = 5;
   private static final Pattern NAME = Pattern.compile("[A-Za-z][\\w-]{0,62}");
   private static final Pattern FIELD = Pattern.compile("[^.]+([.][^.]+){0,19}");
   private static final String FIELD_SHAPE = "a field, such as country or customer.country";
+  private static final Pattern ORDER =
+      Pattern.compile(
+          "(?<type>number|text|time)( +(?<direction>asc|desc))?( +nulls +(?<nulls>first|last))?");
 
   /** How the values of a field compare. */
   public enum FieldType {
     NUMBER,
     TEXT,
-    TIME;
-
-    /** The name in a definition. */
-    public String text() {
-      return name().toLowerCase(Locale.ROOT);
-    }
+    TIME
   }
 
-  /** The ordered field. */
-  public record Order(String field, FieldType type) {}
+  /** The place of documents whose ordered field is missing or null. */
+  public enum Nulls {
+    FIRST,
+    LAST,
+    /** Only in an index that is ordered by one field with just a type, as in format 4. */
+    OMITTED
+  }
+
+  /** An ordered field. */
+  public record Order(String field, FieldType type, boolean descending, Nulls nulls) {}
 
   /** The names that lead from a document to a field. */
   public static List<String> path(String field) {
     return List.of(field.split("[.]", -1));
+  }
+
+  /** The fields of {@code by}, followed by those of {@code orderBy}. */
+  public List<String> fields() {
+    return Stream.concat(by.stream(), orderBy.stream().map(Order::field)).toList();
+  }
+
+  /** Whether a field is the element of {@link #each}, or a part of it. */
+  public boolean isInElement(String field) {
+    return each.filter(list -> (field + ".").startsWith(list + ".")).isPresent();
   }
 
   /**
@@ -67,44 +92,91 @@ public record ViewIndex(String name, Optional<String> by, Optional<Order> orderB
     return indexes;
   }
 
-  private static ViewIndex read(Section index, Function<String, Optional<String>> problem) {
+  private static ViewIndex read(Section settings, Function<String, Optional<String>> problem) {
     String name =
-        index
+        settings
             .matching("name", NAME, "a letter followed by up to 62 letters, digits, '-' or '_'")
             .about("the name that queries use")
             .required();
-    Optional<String> by =
-        index
-            .matching("by", FIELD, FIELD_SHAPE)
+    Optional<String> each =
+        settings
+            .matching("each", FIELD, FIELD_SHAPE)
             .about(
-                "the document's field that a query selects by equality; without it, all documents"
-                    + " are in one order, which one shard stores")
+                "a list, such as tags, for whose every element the document is indexed; in 'by' and"
+                    + " 'orderBy', its name stands for the element")
             .optional();
-    Optional<Order> orderBy =
-        index
-            .properties("orderBy")
-            .about("the document's field by which results are ordered, with its type")
-            .check(
-                fields -> order(fields).isPresent(),
-                "one field with its type (number, text or time), as in {price: number}")
-            .optional()
-            .flatMap(ViewIndex::order);
-    by.flatMap(problem).ifPresent(text -> index.problem("by", text));
-    orderBy.map(Order::field).flatMap(problem).ifPresent(text -> index.problem("orderBy", text));
-    if (!index.isDescribing() && by.isEmpty() && orderBy.isEmpty()) {
-      index.problem("by", "an index needs 'by', 'orderBy' or both");
-    }
-    return new ViewIndex(name, by, orderBy);
+    List<String> by =
+        OneOrMore.read(settings, "by", one -> one.matching("by", FIELD, FIELD_SHAPE))
+            .about(
+                "the document's fields that a query selects by equality; without it, all documents"
+                    + " are in one order, which one shard stores")
+            .check(all -> all.size() <= MAX_FIELDS, "at most " + MAX_FIELDS + " fields")
+            .orElse(List.of());
+    List<Order> orderBy = readOrder(settings);
+    boolean composite =
+        settings.hasKey("each")
+            || OneOrMore.isList(settings, "by")
+            || OneOrMore.isList(settings, "orderBy")
+            || orderBy.stream().anyMatch(order -> order.nulls() != Nulls.OMITTED);
+    var index = new ViewIndex(name, each, by, orderBy, composite);
+    index.check(settings, problem);
+    return index;
   }
 
-  private static Optional<Order> order(Map<String, String> fields) {
-    if (fields.size() != 1) {
+  private static List<Order> readOrder(Section settings) {
+    List<Map<String, String>> fields =
+        OneOrMore.read(
+                settings,
+                "orderBy",
+                one ->
+                    one.properties("orderBy")
+                        .check(
+                            field -> order(field, true).isPresent(),
+                            "one field with its type (number, text or time), as in {price: number},"
+                                + " or a list of such, as in [{rank: number desc nulls first},"
+                                + " {name: text}]"))
+            .about("the document's fields by which results are ordered")
+            .check(all -> all.size() <= MAX_FIELDS, "at most " + MAX_FIELDS + " fields")
+            .orElse(List.of());
+    return fields.stream().flatMap(field -> order(field, fields.size() == 1).stream()).toList();
+  }
+
+  private static Optional<Order> order(Map<String, String> setting, boolean only) {
+    if (setting.size() != 1) {
       return Optional.empty();
     }
-    String field = fields.keySet().iterator().next();
-    return Arrays.stream(FieldType.values())
-        .filter(type -> type.text().equals(fields.get(field)) && FIELD.matcher(field).matches())
-        .findFirst()
-        .map(type -> new Order(field, type));
+    String field = setting.keySet().iterator().next();
+    Matcher words = ORDER.matcher(setting.get(field));
+    if (!words.matches() || !FIELD.matcher(field).matches()) {
+      return Optional.empty();
+    }
+    Nulls unstated = only && words.group("direction") == null ? Nulls.OMITTED : Nulls.LAST;
+    return Optional.of(
+        new Order(
+            field,
+            FieldType.valueOf(words.group("type").toUpperCase(Locale.ROOT)),
+            "desc".equals(words.group("direction")),
+            words.group("nulls") == null
+                ? unstated
+                : Nulls.valueOf(words.group("nulls").toUpperCase(Locale.ROOT))));
+  }
+
+  private void check(Section settings, Function<String, Optional<String>> problem) {
+    each.flatMap(problem).ifPresent(text -> settings.problem("each", text));
+    List<String> fields = fields();
+    for (int i = 0; i < fields.size(); i++) {
+      String key = i < by.size() ? "by" : "orderBy";
+      if (!isInElement(fields.get(i))) {
+        problem.apply(fields.get(i)).ifPresent(text -> settings.problem(key, text));
+      }
+    }
+    if (!settings.isDescribing() && fields.isEmpty()) {
+      settings.problem("by", "an index needs 'by', 'orderBy' or both");
+    } else if (each.isPresent() && fields.stream().noneMatch(this::isInElement)) {
+      settings.problem(
+          "each",
+          "no field uses the element; name %1$s, or a field such as %1$s.id, in 'by' or 'orderBy'"
+              .formatted(each.get()));
+    }
   }
 }

@@ -8,6 +8,7 @@ import io.byssus.definitions.Endpoints;
 import io.byssus.definitions.Needs;
 import io.byssus.definitions.Partitions;
 import io.byssus.model.Alert;
+import io.byssus.model.Formats;
 import io.byssus.proto.definitions.v1.Endpoint;
 import io.byssus.runtime.config.Section;
 import io.byssus.runtime.config.Setting;
@@ -31,6 +32,7 @@ import java.util.stream.Stream;
  * @param root the table
  * @param where which of its rows have a document, in CEL over {@code row}
  * @param joins what is joined to it
+ * @param having which rows have a document, in CEL over {@code row} with its joins
  * @param document the document's fields: expressions in CEL over {@code row}, lists and groups of
  *     such; empty: the row with all that is joined
  * @param function a class that makes the document, in place of {@code document}
@@ -42,6 +44,7 @@ public record ViewSpec(
     ViewTable root,
     String where,
     List<ViewJoin> joins,
+    String having,
     Map<String, Object> document,
     Optional<String> function,
     int partitions,
@@ -54,6 +57,7 @@ public record ViewSpec(
   /** Its kind. */
   public static final DefinitionKind<ViewSpec> KIND = checked(TableCheck.NONE);
 
+  private static final String ALL = "true";
   private static final Pattern IDENTIFIERS = Pattern.compile("[\\w.]+");
 
   public ViewSpec {
@@ -69,7 +73,7 @@ public record ViewSpec(
       Map<String, Object> document,
       Optional<String> function,
       int partitions) {
-    this(root, where, joins, document, function, partitions, List.of(), Optional.empty());
+    this(root, where, joins, ALL, document, function, partitions, List.of(), Optional.empty());
   }
 
   /** Whether documents show only whole transactions. */
@@ -88,6 +92,7 @@ public record ViewSpec(
         root,
         where,
         joins,
+        having,
         document,
         function,
         partitions,
@@ -154,14 +159,21 @@ public record ViewSpec(
               spec,
               "where",
               "a filter that selects the rows of the main table that produce a document",
-              "true");
+              ALL);
       check.checkRoot(spec, root, where);
       List<ViewJoin> joins = ViewJoin.readAll(spec, root, check);
+      String having =
+          RowExpression.read(
+              spec, "having", "a filter like 'where' that can also use the joined rows", ALL);
+      if (RowExpression.problem(having).isEmpty()) {
+        check.problem(having, root, joins, true).ifPresent(text -> spec.problem("having", text));
+      }
       Map<String, Object> document =
           SettingTree.read(
                   spec,
                   "document",
-                  text -> RowExpression.problem(text).or(() -> check.problem(text, root, joins)))
+                  text ->
+                      RowExpression.problem(text).or(() -> check.problem(text, root, joins, false)))
               .about(
                   "the document's fields, each as a CEL expression; the variable 'row' holds the"
                       + " row's columns and the joined rows")
@@ -174,6 +186,7 @@ public record ViewSpec(
           root,
           where,
           joins,
+          having,
           document,
           function,
           Partitions.read(
@@ -199,7 +212,7 @@ public record ViewSpec(
       }
       String expression = "row." + field;
       return IDENTIFIERS.matcher(field).matches() && RowExpression.problem(expression).isEmpty()
-          ? check.problem(expression, root, joins)
+          ? check.problem(expression, root, joins, false)
           : Optional.empty();
     }
 
@@ -240,6 +253,12 @@ public record ViewSpec(
       if (!spec.indexes().isEmpty()) {
         formats.put("indexes", TableInput.FORMAT);
       }
+      if (!spec.having().equals(ALL)) {
+        formats.put("having", Formats.COMPOSITE_INDEXES);
+      }
+      spec.indexes().stream()
+          .filter(ViewIndex::composite)
+          .forEach(index -> formats.put("indexes: " + index.name(), Formats.COMPOSITE_INDEXES));
       spec.atomicity().ifPresent(any -> formats.put(Atomicity.KEY, TableInput.FORMAT));
       return formats;
     }

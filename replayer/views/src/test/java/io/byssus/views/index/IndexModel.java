@@ -8,8 +8,8 @@ import io.byssus.proto.kv.v1.MultiGetRequest;
 import io.byssus.proto.kv.v1.MultiGetResponse;
 import io.byssus.proto.kv.v1.MultiScanRequest;
 import io.byssus.proto.kv.v1.MultiScanResponse;
-import io.byssus.proto.views.v1.FindRequest;
 import io.byssus.proto.views.v1.FindResponse;
+import io.byssus.proto.views.v1.QueryRequest;
 import io.byssus.tables.RowKey;
 import io.byssus.testkit.Seed;
 import io.byssus.views.pipeline.RowId;
@@ -256,9 +256,9 @@ final class IndexModel {
   private final class Reader {
     private final int since = Math.min(indexed, served);
     private final List<Document> found = new ArrayList<>();
-    private final FindRequest.Builder request =
+    private final QueryRequest.Builder request =
         MemoryIndex.query("i")
-            .setBy("x")
+            .addBy("x")
             .setReverse(random.nextBoolean())
             .setLimit(pick(List.of(1, 2, 9)));
     private CompletableFuture<FindResponse> page;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.expressions.JsonValues;
-import io.byssus.proto.views.v1.FindRequest;
 import io.byssus.proto.views.v1.FindResponse;
+import io.byssus.proto.views.v1.QueryRequest;
 import io.byssus.testkit.RandomRuns;
 import io.byssus.testkit.Seed;
 import java.io.IOException;
@@ -73,6 +73,16 @@ class IndexesEqualSqlTest {
   void pagesEqualDuckDb() throws SQLException {
     try (Connection duck = connect()) {
       RandomRuns.of("IndexesEqualSqlTest", 25, 1_000).run(seed -> run(duck, seed));
+    }
+    assertTrue(compared > 0);
+  }
+
+  @Test
+  @Tag("random")
+  void compositeIndexesListsAndFiltersEqualDuckDb() throws SQLException {
+    try (Connection duck = connect()) {
+      RandomRuns.of("IndexesEqualSqlTest composite", 25, 1_000)
+          .run(seed -> compared += new PostsRun(duck, new Random(seed.random().nextLong())).run());
     }
     assertTrue(compared > 0);
   }
@@ -221,7 +231,7 @@ class IndexesEqualSqlTest {
   private void compare(
       Connection duck, MemoryIndex index, Column column, List<String> groups, List<String> values)
       throws SQLException {
-    FindRequest.Builder request =
+    QueryRequest.Builder request =
         MemoryIndex.query(pick(List.of("both", "all", "all", "equal")))
             .setReverse(random.nextBoolean())
             .setLimit(pick(List.of(1, 3, 20)));
@@ -229,7 +239,7 @@ class IndexesEqualSqlTest {
     List<String> parameters = new ArrayList<>();
     if (!request.getIndex().equals("all")) {
       conditions.add("g = ?");
-      parameters.add(request.setBy(pick(groups)).getBy());
+      parameters.add(request.addBy(pick(groups)).getBy(0));
     }
     String direction = request.getReverse() ? " DESC" : "";
     String order = "id" + direction;
@@ -330,14 +340,13 @@ class IndexesEqualSqlTest {
     return choices.get(random.nextInt(choices.size()));
   }
 
-  private static void update(Connection duck, String sql, List<String> parameters)
-      throws SQLException {
+  static void update(Connection duck, String sql, List<String> parameters) throws SQLException {
     try (PreparedStatement statement = prepare(duck, sql, parameters)) {
       statement.execute();
     }
   }
 
-  private static PreparedStatement prepare(Connection duck, String sql, List<String> parameters)
+  static PreparedStatement prepare(Connection duck, String sql, List<String> parameters)
       throws SQLException {
     PreparedStatement statement = duck.prepareStatement(sql);
     for (int i = 0; i < parameters.size(); i++) {

@@ -17,7 +17,7 @@ import io.byssus.proto.internal.v1.NamespaceEntry;
 import io.byssus.proto.kv.v1.Consistency;
 import io.byssus.proto.kv.v1.MultiGetRequest;
 import io.byssus.proto.kv.v1.MultiGetResponse;
-import io.byssus.proto.views.v1.FindRequest;
+import io.byssus.proto.views.v1.QueryRequest;
 import io.byssus.runtime.config.ConfigException;
 import io.byssus.tables.RowKey;
 import io.byssus.views.pipeline.RowId;
@@ -57,7 +57,7 @@ class IndexesTest {
     refused("document: {a: row.a}, indexes: [{name: a, by: b}]", "the document has no field b");
   }
 
-  private static void refused(String settings, String expected) {
+  static void refused(String settings, String expected) {
     String problems =
         assertThrows(ConfigException.class, () -> spec(settings)).problems().toString();
     assertTrue(problems.contains(expected), problems);
@@ -103,7 +103,7 @@ class IndexesTest {
             "index s omits 1 mistyped document (first key: 6)",
             "index s omits 1 oversized document (first key: 4)"),
         index.plan.warnings(index).stream().map(text -> text.replaceAll("\\): .*", ")")).toList());
-    assertEquals(List.of(), index.find(query("n").setBy("a")));
+    assertEquals(List.of(), index.find(query("n").addBy("a")));
     IntStream.rangeClosed(1, 6).forEach(id -> index.put(id, id < 3 ? null : "{}"));
     assertEquals(List.of(), index.plan.warnings(index));
   }
@@ -119,7 +119,7 @@ class IndexesTest {
   void documentsThatDoNotFitIntoOneResponseFollowInLaterPages() {
     String large = "{\"g\":true,\"text\":\"" + "x".repeat(1_000_000) + "\"}";
     IntStream.rangeClosed(1, 8).forEach(id -> index.put(id, large));
-    assertEquals(ids(8), index.find(query("g").setBy("true")));
+    assertEquals(ids(8), index.find(query("g").addBy("true")));
   }
 
   @Test
@@ -145,15 +145,15 @@ class IndexesTest {
   void mistakesInQueriesAreNamed() {
     index.put(1, "{\"g\":\"a\",\"v\":1}");
     index.put(2, "{\"g\":\"a\",\"v\":2}");
-    String token = index.page(query("n").setBy("a").setLimit(1)).join().getNextPageToken();
+    String token = index.page(query("n").addBy("a").setLimit(1)).join().getNextPageToken();
     assertEquals(
         Optional.of(7),
-        IndexQuery.of(query("n").setBy("a").setPageToken(token).build()).generation());
+        IndexQuery.of(query("n").addBy("a").setPageToken(token).build()).generation());
     invalid(query("x"), "whose serving generation has [n, g, t, s]");
     invalid(query("n"), "by is missing; index n needs a value of g");
-    invalid(query("t").setBy(""), "by is not allowed");
-    invalid(query("g").setBy("a").setTo("1"), "to is not allowed");
-    invalid(query("n").setBy("a").setFrom("ten"), "ordered by v, which is a number");
+    invalid(query("t").addBy(""), "by is not allowed");
+    invalid(query("g").addBy("a").setTo("1"), "to is not allowed");
+    invalid(query("n").addBy("a").setFrom("ten"), "ordered by v, which is a number");
     invalid(query("t").setAbove("2026-13-01"), "ordered by t, which is a time");
     invalid(query("t").setTo("2026"), "to is '2026', which is too small for milliseconds");
     invalid(query("t").setFrom("20260329"), "write a time, such as 2026-03-29");
@@ -161,11 +161,11 @@ class IndexesTest {
     invalid(query("s").setLimit(1_001), "the limit is 1000");
     invalid(query("s").setFrom("x".repeat(1_025)), "the limit is 1024");
     invalid(query("s").setPageToken("?"), "does not belong to this query");
-    invalid(query("n").setBy("b").setPageToken(token), "does not belong to this query");
-    invalid(query("n").setBy("a").setReverse(true).setPageToken(token), "does not belong");
+    invalid(query("n").addBy("b").setPageToken(token), "does not belong to this query");
+    invalid(query("n").addBy("a").setReverse(true).setPageToken(token), "does not belong");
   }
 
-  private void invalid(FindRequest.Builder request, String expected) {
+  private void invalid(QueryRequest.Builder request, String expected) {
     ByssusException error = assertThrows(ByssusException.class, () -> index.page(request).join());
     assertEquals(ErrorCode.INVALID_REQUEST, error.code());
     assertTrue(error.getMessage().contains(expected), error::getMessage);

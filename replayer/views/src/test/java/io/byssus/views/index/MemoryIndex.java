@@ -18,9 +18,9 @@ import io.byssus.proto.kv.v1.MultiScanResponse;
 import io.byssus.proto.kv.v1.ScanRequest;
 import io.byssus.proto.kv.v1.ScanShardRequest;
 import io.byssus.proto.kv.v1.ScanShardResponse;
-import io.byssus.proto.views.v1.FindRequest;
 import io.byssus.proto.views.v1.FindResponse;
 import io.byssus.proto.views.v1.FoundDocument;
+import io.byssus.proto.views.v1.QueryRequest;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.ViewNames;
 import io.byssus.tables.types.TableType;
@@ -50,7 +50,11 @@ class MemoryIndex implements RowStore, StoreReads {
   private long version;
 
   MemoryIndex(String indexes) {
-    plan = new IndexPlan(spec("indexes: " + indexes).indexes(), Optional.of(TableType.UNKNOWN));
+    this(new IndexPlan(spec("indexes: " + indexes).indexes(), Optional.of(TableType.UNKNOWN)));
+  }
+
+  MemoryIndex(IndexPlan plan) {
+    this.plan = plan;
   }
 
   static String yaml(String settings) {
@@ -63,8 +67,8 @@ class MemoryIndex implements RowStore, StoreReads {
     return (ViewSpec) Definitions.read(yaml(settings)).get(0).spec();
   }
 
-  static FindRequest.Builder query(String index) {
-    return FindRequest.newBuilder().setView("v").setIndex(index);
+  static QueryRequest.Builder query(String index) {
+    return QueryRequest.newBuilder().setView("v").setIndex(index);
   }
 
   /** Serves and indexes a document; null deletes it. */
@@ -78,19 +82,19 @@ class MemoryIndex implements RowStore, StoreReads {
     put(new RowKey("" + id, ""), document);
   }
 
-  CompletableFuture<FindResponse> page(FindRequest.Builder request) {
+  CompletableFuture<FindResponse> page(QueryRequest.Builder request) {
     return page(request, NamespaceEntry.getDefaultInstance());
   }
 
-  CompletableFuture<FindResponse> page(FindRequest.Builder request, NamespaceEntry namespace) {
-    return new IndexSearch(this)
+  CompletableFuture<FindResponse> page(QueryRequest.Builder request, NamespaceEntry namespace) {
+    return new IndexSearch(this, Runnable::run)
         .find(
             IndexQuery.of(request.build()),
             new IndexedGeneration(new ViewNames("test", "v", 7), plan, namespace));
   }
 
   /** The partition keys of the documents on all pages. */
-  List<String> find(FindRequest.Builder request) {
+  List<String> find(QueryRequest.Builder request) {
     List<String> keys = new ArrayList<>();
     String token = "";
     do {
@@ -135,6 +139,9 @@ class MemoryIndex implements RowStore, StoreReads {
     for (RowWrite write : writes) {
       if ((write.target().text() + write.sortKey()).getBytes(UTF_8).length > Limits.MAX_KEY_BYTES) {
         throw new AssertionError("the key is too long: " + write);
+      }
+      if (write.value().map(ByteString::size).orElse(0) > Limits.MAX_VALUE_BYTES) {
+        throw new AssertionError("the value is too large: " + write.target());
       }
       partition(write.target().text())
           .merge(place(write.sortKey()), write, (old, next) -> replaces(next, old) ? next : old);

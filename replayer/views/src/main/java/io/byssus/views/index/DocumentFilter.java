@@ -1,0 +1,145 @@
+package io.byssus.views.index;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import io.byssus.expressions.CelExpression;
+import io.byssus.expressions.CostBudget;
+import io.byssus.expressions.CostLimitException;
+import io.byssus.expressions.JsonValues;
+import io.byssus.expressions.MissingFieldException;
+import io.byssus.expressions.TimeOrder;
+import io.byssus.expressions.ValueType;
+import io.byssus.model.ByssusException;
+import io.byssus.tables.RowKey;
+import io.byssus.tables.types.TableType;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The filter of one page of a query. Its parameters are values of a variable, and never become part
+ * of the expression. For one thread at a time.
+ */
+final class DocumentFilter {
+  private static final String DOC = "doc";
+  private static final String PARAMS = "params";
+
+  /** The steps after which a page ends early; also the limit for a single document. */
+  private static final long MAX_STEPS = 2_000_000;
+
+  private static final int MAX_REASON = 500;
+  private static final int MAX_CACHED_CHARACTERS = 50_000;
+
+  /** Applications repeat a few filters with other parameters. */
+  private static final Cache<Source, Compiled> COMPILED =
+      CacheBuilder.newBuilder()
+          .maximumWeight(MAX_CACHED_CHARACTERS)
+          .weigher((Source source, Compiled compiled) -> source.text.length())
+          .build();
+
+  private record Source(String text, ValueType documents, Set<String> times) {}
+
+  private record Compiled(CelExpression condition, Set<String> parameters) {}
+
+  private final TableType documents;
+  private final Map<String, Object> parameters;
+  private final CelExpression condition;
+  private long steps;
+
+  /** Throws INVALID_REQUEST if the filter or its parameters are invalid. */
+  DocumentFilter(String text, String params, TableType documents) {
+    this.documents = documents;
+    try {
+      parameters = params.isEmpty() ? Map.of() : JsonValues.readExact(params.getBytes(UTF_8));
+    } catch (IllegalArgumentException e) {
+      throw ByssusException.invalid(PARAMS, "must be a JSON object, but " + e.getMessage());
+    }
+    Set<String> times = new TreeSet<>(parameters.keySet());
+    times.removeIf(name -> !text.contains(name) || !spellsTime(parameters.get(name)));
+    Compiled compiled =
+        COMPILED
+            .asMap()
+            .computeIfAbsent(new Source(text, documents.row(), times), DocumentFilter::compile);
+    for (String name : compiled.parameters) {
+      if (!parameters.containsKey(name)) {
+        throw ByssusException.invalid(
+            PARAMS, "has no value for " + name + ", which the filter uses");
+      }
+    }
+    condition = compiled.condition;
+  }
+
+  /** Such a parameter compares with a time as a literal does. */
+  private static boolean spellsTime(Object value) {
+    return value instanceof String text
+        && !text.chars().allMatch(Character::isDigit)
+        && TimeOrder.of(text).isPresent();
+  }
+
+  private static Compiled compile(Source source) {
+    Map<String, ValueType> types = new HashMap<>();
+    source.times.forEach(name -> types.put(name, ValueType.TIMESTAMP));
+    try {
+      var plain = new CelExpression(source.text, List.of(DOC, PARAMS));
+      return new Compiled(
+          plain.overTypedColumns(
+              true, Map.of(DOC, source.documents, PARAMS, new ValueType.Row(types))),
+          plain.requiredFields(PARAMS));
+    } catch (IllegalArgumentException e) {
+      throw ByssusException.invalid(
+          "filter", "is not a condition over the variables doc and params: " + e.getMessage());
+    }
+  }
+
+  /**
+   * Whether a document passes. As in SQL, it does not if an operand is null.
+   *
+   * @throws ByssusException INVALID_REQUEST if the filter fails for another reason
+   */
+  boolean holds(RowKey key, byte[] document) {
+    Map<String, Object> variables;
+    try {
+      variables = Map.of(DOC, documents.read(document), PARAMS, parameters);
+    } catch (IllegalArgumentException e) {
+      throw failure(key, e, "");
+    }
+    var budget = new CostBudget(MAX_STEPS);
+    try {
+      return condition.holds(variables, budget);
+    } catch (CostLimitException e) {
+      throw failure(key, e, "");
+    } catch (IllegalArgumentException e) {
+      if (condition.failsOnlyOnNull(variables)) {
+        return false;
+      }
+      throw failure(
+          key,
+          e,
+          e instanceof MissingFieldException ? "; correct the name, or test it with has()" : "");
+    } finally {
+      steps += budget.spent();
+    }
+  }
+
+  private static ByssusException failure(RowKey key, IllegalArgumentException cause, String hint) {
+    // The reason can quote a value of any size.
+    String reason = cause.getMessage();
+    return ByssusException.invalid(
+        "filter",
+        "fails on the document %s: %s%s"
+            .formatted(
+                IndexPlan.show(key),
+                reason.length() > MAX_REASON
+                    ? "…" + reason.substring(reason.length() - MAX_REASON)
+                    : reason,
+                hint));
+  }
+
+  boolean isOverBudget() {
+    return steps >= MAX_STEPS;
+  }
+}
