@@ -6,6 +6,7 @@ import io.byssus.client.NamespaceLoad;
 import io.byssus.client.UnavailableException;
 import io.byssus.client.admin.NamespaceDescription;
 import java.util.Arrays;
+import java.util.function.Consumer;
 import org.apache.spark.sql.connector.write.BatchWrite;
 import org.apache.spark.sql.connector.write.DataWriterFactory;
 import org.apache.spark.sql.connector.write.PhysicalWriteInfo;
@@ -15,9 +16,9 @@ import org.apache.spark.sql.connector.write.streaming.StreamingWrite;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 
 /**
- * Replaces all records of a namespace. The tasks write to a staging namespace, which takes the name
- * when the driver commits the job. A task attempt that outlives the job cannot change the result,
- * because the staging name no longer exists then.
+ * Replaces all records of a namespace through the log. The tasks write to a staging namespace,
+ * which takes the name when the driver commits the job. A task attempt that outlives the job cannot
+ * change the result, because the staging name no longer exists then.
  *
  * @param minRecords the job fails if it has fewer rows
  */
@@ -50,6 +51,25 @@ record NamespaceOverwrite(NamespaceOptions where, RecordColumns columns, long mi
             + " the namespace in foreachBatch");
   }
 
+  /** Commits a load of either path, if it has enough rows. */
+  void commit(NamespaceLoad load, long rows, Consumer<String> waiting) {
+    if (rows < minRecords) {
+      throw new IllegalStateException(
+          ("namespace '%s' was not replaced: the job has %d rows, and the option minRecords is"
+                  + " %d. Check the input, or lower that limit")
+              .formatted(where.namespace(), rows, minRecords));
+    }
+    try {
+      load.commit(waiting);
+    } catch (UnavailableException | DeadlineExceededException e) {
+      throw new IllegalStateException(
+          ("the switch was not confirmed; it was made only if 'byssus admin namespaces describe"
+                  + " %s' shows id %d: %s")
+              .formatted(where.namespace(), load.staging().id(), e.getMessage()),
+          e);
+    }
+  }
+
   /** Runs on the driver, which renews the load while the tasks run. */
   private final class Job implements BatchWrite {
     private ByssusClient client;
@@ -71,21 +91,7 @@ record NamespaceOverwrite(NamespaceOptions where, RecordColumns columns, long mi
     @Override
     public void commit(WriterCommitMessage[] messages) {
       long rows = Arrays.stream(messages).mapToLong(m -> ((RecordWriter.Written) m).rows()).sum();
-      if (rows < minRecords) {
-        throw new IllegalStateException(
-            ("namespace '%s' was not replaced: the job has %d rows, and the option minRecords is"
-                    + " %d. Check the input, or lower that limit")
-                .formatted(where.namespace(), rows, minRecords));
-      }
-      try {
-        load.commit();
-      } catch (UnavailableException | DeadlineExceededException e) {
-        throw new IllegalStateException(
-            ("the switch was not confirmed; it was made only if 'byssus admin namespaces describe"
-                    + " %s' shows id %d: %s")
-                .formatted(where.namespace(), load.staging().id(), e.getMessage()),
-            e);
-      }
+      NamespaceOverwrite.this.commit(load, rows, waitingFor -> {});
       client.close();
     }
 

@@ -3,6 +3,7 @@ package io.byssus.spark.namespaces;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.spark.sql.connector.catalog.SupportsRead;
 import org.apache.spark.sql.connector.catalog.SupportsWrite;
@@ -84,12 +85,21 @@ public final class NamespaceSource implements TableProvider, DataSourceRegister 
 
     @Override
     public Set<TableCapability> capabilities() {
-      return EnumSet.of(
-          TableCapability.BATCH_READ,
-          TableCapability.BATCH_WRITE,
-          TableCapability.TRUNCATE,
-          TableCapability.STREAMING_WRITE,
-          TableCapability.ACCEPT_ANY_SCHEMA);
+      Set<TableCapability> all =
+          EnumSet.of(
+              TableCapability.BATCH_READ,
+              TableCapability.BATCH_WRITE,
+              TableCapability.TRUNCATE,
+              TableCapability.STREAMING_WRITE,
+              TableCapability.ACCEPT_ANY_SCHEMA);
+      if (takesQueries()) {
+        all.add(TableCapability.V1_BATCH_WRITE);
+      }
+      return all;
+    }
+
+    private boolean takesQueries() {
+      return !options.containsKey(QueryWrite.BY_TASK);
     }
 
     @Override
@@ -104,16 +114,20 @@ public final class NamespaceSource implements TableProvider, DataSourceRegister 
       RecordColumns columns = RecordColumns.of(write.schema());
       return new SupportsTruncate() {
         private Write built = new NamespaceWrite(where, columns);
+        private Optional<FileOverwrite> files = Optional.empty();
 
         @Override
         public WriteBuilder truncate() {
-          built = new NamespaceOverwrite(where, columns, NamespaceOverwrite.minRecords(all));
+          var overwrite =
+              new NamespaceOverwrite(where, columns, NamespaceOverwrite.minRecords(all));
+          built = overwrite;
+          files = Optional.of(new FileOverwrite(overwrite, FileOverwrite.path(all)));
           return this;
         }
 
         @Override
         public Write build() {
-          return built;
+          return takesQueries() ? new QueryWrite(built, files, all) : built;
         }
       };
     }

@@ -77,14 +77,18 @@ record NamespaceWrite(NamespaceOptions where, RecordColumns columns) implements 
       NamespaceOptions where, RecordColumns columns, String namespace, int requiredId, long version)
       implements DataWriterFactory, StreamingDataWriterFactory {
     /** The version is decided once, so that a task that runs again does not win against itself. */
+    static long defaultVersion(NamespaceDescription target) {
+      return target.conflictRule() == ConflictRule.VERSION
+          ? Clock.systemUTC().millis()
+          : NO_VERSION;
+    }
+
     static Writers of(
         NamespaceOptions where,
         RecordColumns columns,
         NamespaceDescription target,
         int requiredId) {
-      long version =
-          target.conflictRule() == ConflictRule.VERSION ? Clock.systemUTC().millis() : NO_VERSION;
-      return new Writers(where, columns, target.name(), requiredId, version);
+      return new Writers(where, columns, target.name(), requiredId, defaultVersion(target));
     }
 
     @Override
