@@ -7,7 +7,7 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.streaming.Trigger;
 
-/** The Spark side of SparkNamespacesTest's overwrites. Arguments: a dispatcher and a folder. */
+/** The Spark side of SparkNamespacesTest's overwrites. Arguments: dispatcher, folder, path. */
 public final class OverwriteJob {
   private static final String INSERT = "insert overwrite prices select ";
   private static final String FAILS_ONCE =
@@ -20,14 +20,16 @@ public final class OverwriteJob {
       """;
   private static SparkSession spark;
   private static String endpoint;
+  private static String via;
 
   public static void main(String[] arguments) throws Exception {
     endpoint = arguments[0];
+    via = arguments[2];
     // Each task may fail once.
     spark = SparkSession.builder().master("local[2,2]").getOrCreate();
     spark.sql(
-        "create temporary view prices using byssus options (endpoints '%s', namespace 'prices')"
-            .formatted(endpoint));
+        "create temporary view prices using byssus"
+            + " options (endpoints '%s', namespace 'prices', via '%s')".formatted(endpoint, via));
 
     run("written", "", OverwriteJob::write);
     run(
@@ -54,6 +56,7 @@ public final class OverwriteJob {
         .format("byssus")
         .option("endpoints", endpoint)
         .option("namespace", "prices")
+        .option("via", via)
         .mode("overwrite")
         .save();
     return null;

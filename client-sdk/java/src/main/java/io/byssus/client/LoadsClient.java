@@ -29,6 +29,9 @@ import java.util.Set;
  * }</pre>
  */
 public final class LoadsClient {
+  /** A smaller table gains too little to pay for each replica's flush and pause at the switch. */
+  private static final long MIN_FILE_LOAD_BYTES = 64L * 1024 * 1024;
+
   /** The leader lists the folder of a load that is resumed. */
   private static final Duration RESUME_TIMEOUT = Duration.ofMinutes(2);
 
@@ -76,7 +79,7 @@ public final class LoadsClient {
   public Optional<NamespaceLoad> startFromFiles(String namespace, LoadOptions options) {
     RequestChecks.namespaceName(namespace);
     boolean forced = options.path() == LoadPath.FILES;
-    if (!forced) {
+    if (!forced && (options.path() == LoadPath.LOG || !isLarge(namespace, options))) {
       return Optional.empty();
     }
     try {
@@ -88,6 +91,18 @@ public final class LoadsClient {
       }
       return Optional.empty();
     }
+  }
+
+  private boolean isLarge(String namespace, LoadOptions options) {
+    if (options.expectedBytes().isPresent()) {
+      return options.expectedBytes().getAsLong() >= MIN_FILE_LOAD_BYTES;
+    }
+    return client
+        .admin()
+        .describeNamespace(namespace)
+        .sizes()
+        .filter(sizes -> sizes.recordsEstimate() > 0 && sizes.diskBytes() < MIN_FILE_LOAD_BYTES)
+        .isEmpty();
   }
 
   /**

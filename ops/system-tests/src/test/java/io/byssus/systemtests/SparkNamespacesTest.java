@@ -28,6 +28,8 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The Spark data source for namespaces: filters on reads, and tasks that fail or are killed. */
 @Tag("slow")
@@ -112,8 +114,10 @@ final class SparkNamespacesTest {
     }
   }
 
-  @Test
-  void onlyAJobThatSucceedsOverwritesANamespace() throws Exception {
+  /** Without the option, such a small table goes through the log. */
+  @ParameterizedTest
+  @ValueSource(strings = {"", "files"})
+  void onlyAJobThatSucceedsOverwritesANamespace(String via) throws Exception {
     LocalClusterConfig config =
         new LocalClusterConfig(data.resolve("cluster"), OptionalInt.of(1), OptionalInt.of(2), 0);
     try (LocalCluster cluster = LocalCluster.start(config);
@@ -127,7 +131,8 @@ final class SparkNamespacesTest {
           data,
           "src/test/resources/spark/OverwriteJob.java",
           cluster.endpoint(),
-          data.toString());
+          data.toString(),
+          via);
       Awaitility.await().atMost(TIMEOUT).until(() -> !job.isAlive());
 
       assertEquals(0, job.exitCode().orElseThrow(), () -> job.logTail(60));
@@ -143,6 +148,9 @@ final class SparkNamespacesTest {
           Files.readString(job.log()).lines().filter(line -> line.startsWith("result: ")).toList());
       assertEquals(100, count(client, "prices"));
       assertEquals(2, client.admin().listNamespaces().size(), "a staging namespace is left");
+      assertEquals(
+          via.isEmpty() ? 0 : 4,
+          client.operations().list().stream().filter(each -> each.kind().equals("load")).count());
     }
   }
 

@@ -38,7 +38,6 @@ final class ReplaceOptions {
 
   @Option(
       names = "--via",
-      hidden = true,
       paramLabel = "PATH",
       description =
           "With --replace: 'files' uploads sorted files to the cluster's object store, and 'log'"
@@ -48,7 +47,6 @@ final class ReplaceOptions {
 
   @Option(
       names = "--spool-dir",
-      hidden = true,
       paramLabel = "DIR",
       description =
           "With --replace: where a load from files sorts its records. Needs up to 64 MiB for each"
