@@ -40,6 +40,7 @@ public final class Catalog {
             Chains.on(stage),
             ManyDefinitions.on(stage, roundLength),
             Snapshots.on(stage),
+            BulkLoads.on(stage),
             OptionCosts.on(stage, roundLength),
             ContendedReads.on(stage),
             OtherClients.on(stage, roundLength),

@@ -42,18 +42,31 @@ final class ProcessUsage {
 
   /** The CPU time so far, without that of the JIT compilers. */
   static long cpuNanos(List<ProcessHandle> processes) throws IOException {
-    long nanos = CostedLoad.cpuNanos(processes);
+    return CostedLoad.cpuNanos(processes) - threadNanos(processes, "CompilerThre");
+  }
+
+  /** The CPU time of the children of this process that have ended. */
+  static long endedChildrenNanos() throws IOException {
+    String stat = Files.readString(Path.of("/proc/self/stat"));
+    String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
+    // The fields cutime and cstime, in ticks of 10 ms.
+    return (Long.parseLong(fields[13]) + Long.parseLong(fields[14])) * 10_000_000;
+  }
+
+  /** The CPU time of the running threads whose names contain a text. */
+  static long threadNanos(List<ProcessHandle> processes, String name) throws IOException {
+    long nanos = 0;
     for (ProcessHandle process : processes) {
       for (Path thread : threads(process)) {
-        nanos -= compilerNanos(thread);
+        nanos += nanosIfNamed(thread, name);
       }
     }
     return nanos;
   }
 
-  private static long compilerNanos(Path thread) throws IOException {
+  private static long nanosIfNamed(Path thread, String name) throws IOException {
     try {
-      return Files.readString(thread.resolve("comm")).contains("CompilerThre")
+      return Files.readString(thread.resolve("comm")).contains(name)
           ? Long.parseLong(Files.readString(thread.resolve("schedstat")).split(" ", 2)[0])
           : 0;
     } catch (IOException e) {

@@ -56,6 +56,10 @@ import picocli.CommandLine.Option;
           + " them. The last two share a cluster with 10 million records, each overwritten three"
           + " times, which needs about 15 GB of disk.",
       "",
+      "--case load selects the load-* cases, which run only if selected. They compare a load from"
+          + " files with one through the log, for 20 million records on 3 servers unless --records"
+          + " is given. They need Linux and about 20 GB of disk.",
+      "",
       "The cases get-large, get-beside-writes, get-http, put-idempotent and shards-* run only if"
           + " selected. The shards-* cases compare 1,024 shards with 16; shards-idle needs 12 GB of"
           + " memory.",
