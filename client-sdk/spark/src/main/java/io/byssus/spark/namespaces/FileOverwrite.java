@@ -41,6 +41,9 @@ record FileOverwrite(NamespaceOverwrite overwrite, LoadPath path) {
   private static final Logger log = LoggerFactory.getLogger(FileOverwrite.class);
   private static final int MAX_TASKS_PER_SHARD = 16;
 
+  /** Spark gives a source of unknown size the largest long, and scales that for a projection. */
+  private static final long UNKNOWN_BYTES = 1L << 50;
+
   private record Uploaded(long rows, List<UploadedPart> parts) implements Serializable {}
 
   static LoadPath path(CaseInsensitiveStringMap options) {
@@ -63,7 +66,7 @@ record FileOverwrite(NamespaceOverwrite overwrite, LoadPath path) {
     }
     LoadOptions options = LoadOptions.defaults().withPath(path).withProgress(FileOverwrite::report);
     BigInt bytes = query.queryExecution().optimizedPlan().stats().sizeInBytes();
-    if (bytes.isValidLong() && bytes.longValue() != Long.MAX_VALUE) {
+    if (bytes.isValidLong() && bytes.longValue() < UNKNOWN_BYTES) {
       options = options.withExpectedBytes(bytes.longValue());
     }
     try (ByssusClient client = overwrite.where().connect()) {
