@@ -17,6 +17,8 @@ import io.byssus.cluster.LocalClusterConfig;
 import io.byssus.cluster.NodeRole;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
+import io.byssus.runtime.kafka.WriteOnceRecord;
+import io.byssus.systemtests.GreetingConnectors;
 import io.byssus.systemtests.Retryable;
 import io.byssus.testkit.FakeSchemaRegistry;
 import java.nio.file.Path;
@@ -166,6 +168,33 @@ final class SourceTopicsTest {
     awaitError("Session", "again", "was deleted and created again");
     awaitClosedSession("again", "bob", 5);
     client.definitions().delete("Session", "again");
+  }
+
+  @Test
+  void aSinkConnectorWarnsOfATopicThatIsCreatedAgain() {
+    topics.create("exported", 1, Map.of());
+    client
+        .definitions()
+        .apply(
+            "{apiVersion: byssus/v1, kind: Connector, metadata: {name: export}, spec: {class: '%s', config: {topics: exported}}}"
+                .formatted(GreetingConnectors.Sink.class.getName()));
+    String store =
+        "local.connect.connector.export."
+            + client.definitions().get("Connector", "export").current().orElseThrow().number();
+    await().until(() -> WriteOnceRecord.of(kafka, topics, store, "exported").find().isPresent());
+
+    topics.delete("exported"::equals);
+    topics.create("exported", 1, Map.of());
+    await()
+        .until(
+            () ->
+                client
+                    .definitions()
+                    .get("Connector", "export")
+                    .toString()
+                    .contains("topic exported was deleted and created again"));
+    client.definitions().delete("Connector", "export");
+    await().until(() -> topics.describe(store).isEmpty());
   }
 
   @Test

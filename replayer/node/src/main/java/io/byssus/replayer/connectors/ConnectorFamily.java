@@ -28,10 +28,15 @@ public final class ConnectorFamily implements Family {
         .ownership()
         .get()
         .requireTakeOver("the connector may use the same systems as that of the original cluster");
-    return new ConnectorRun((ConnectorSpec) generation.spec(), context.connectorStatus());
+    return new ConnectorRun(
+        (ConnectorSpec) generation.spec(),
+        context.connectorStatus(),
+        SinkTopicWatcher.start(generation, context));
   }
 
   /** Its offsets went with the connector; what it wrote is its user's. */
   @Override
-  public void remove(RunnableGeneration generation, ReplayerContext context) {}
+  public void remove(RunnableGeneration generation, ReplayerContext context) {
+    SinkTopicWatcher.remove(generation, context);
+  }
 }

@@ -6,7 +6,9 @@ import io.byssus.definitions.family.ReplayerContext.ConnectorStatus;
 import io.byssus.proto.definitions.v1.PartStatus.Role;
 import io.byssus.proto.internal.v1.GenerationReport;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 
 /** One connector. Kafka Connect runs it; every replayer sees how it goes. */
@@ -15,12 +17,17 @@ final class ConnectorRun implements GenerationRun {
 
   private final Map<String, String> configuration;
   private final Function<String, ConnectorStatus> status;
+  private final Optional<SinkTopicWatcher> topics;
 
-  ConnectorRun(ConnectorSpec spec, Function<String, ConnectorStatus> status) {
+  ConnectorRun(
+      ConnectorSpec spec,
+      Function<String, ConnectorStatus> status,
+      Optional<SinkTopicWatcher> topics) {
     Map<String, String> all = new HashMap<>(spec.config());
     all.put("connector.class", spec.connectorClass());
     this.configuration = Map.copyOf(all);
     this.status = status;
+    this.topics = topics;
   }
 
   @Override
@@ -38,11 +45,14 @@ final class ConnectorRun implements GenerationRun {
               .setReason(now.reason())
               .setRunning(now.running())
               .setError(now.error())
+              .addAllWarnings(topics.map(SinkTopicWatcher::warnings).orElse(List.of()))
               .setProgress(now.nodeId().isEmpty() ? "" : "on " + now.nodeId()));
     }
     return report.build();
   }
 
   @Override
-  public void close() {}
+  public void close() {
+    topics.ifPresent(SinkTopicWatcher::close);
+  }
 }

@@ -5,6 +5,7 @@ import io.byssus.tables.TopicClock.Stage;
 import io.byssus.tables.flow.FlowContext;
 import io.byssus.tables.flow.FlowTopics;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -12,6 +13,12 @@ import java.util.List;
  * topic, at any depth of the flow. It must be replaced once its topics have changed.
  */
 record SignalClock(TopicClock time, FlowTopics topics) {
+  /**
+   * Kafka retries a request for a partition that a recreated topic lacks until it times out, which
+   * delays the restart for that topic.
+   */
+  static final Duration KAFKA_TIMEOUT = Duration.ofSeconds(10);
+
   static SignalClock of(FlowContext context, Clock clock, List<Stage> stages) {
     var topics = new FlowTopics(context, clock, stages);
     var time = new TopicClock(context.topics(), context.kafka(), clock, stages);

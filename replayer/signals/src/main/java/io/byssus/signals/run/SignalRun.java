@@ -66,6 +66,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
   private final ResultSink sink;
   private final StreamsLoop loop;
   private final SignalMeters meters;
+  private final Topics clockTopics;
 
   /** Has the generation's retraction once that is decided. */
   private volatile SignalPlan plan;
@@ -108,6 +109,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
             names.tables(spec).stream().map(names.topics()::topic).toList(),
             names.deadLetters(),
             new EventPlugins(context.plugins(), context.classes(), context.secrets()));
+    this.clockTopics = context.kafka().topics(context.clusterName(), SignalClock.KAFKA_TIMEOUT);
     this.backup = new OffsetBackup(context.kafka(), context.clusterName(), names.application());
     this.environment = new RunEnvironment(context, forgotten, this::time, this::isLoading);
     environment.use(spec);
@@ -117,6 +119,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
     this.epochs = new SignalEpochs(generation, names, context);
     this.firstLoad = new FirstLoadCheck(names, inputs, context);
     this.loop = new StreamsLoop(names.application(), this, context);
+
     this.meters = new SignalMeters(names, context);
     this.sink =
         ResultSink.start(
@@ -219,7 +222,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
       environment.update(topics);
       if (clock.isEmpty() || clock.get().topics().haveChanged()) {
         clock = Optional.empty();
-        var flow = FlowContext.of(context, topics);
+        var flow = FlowContext.of(context, clockTopics);
         clock =
             new SignalStages(flow)
                 .withInputs(names, plan.spec(), plan.retraction(), inputs)
@@ -351,6 +354,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
   public void close() {
     meters.close();
     loop.close();
+    clockTopics.close();
     epochs.close();
     environment.close();
     types.close();

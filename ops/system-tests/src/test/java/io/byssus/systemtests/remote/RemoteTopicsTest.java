@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The manual's example of another Kafka cluster, and what operators do to that cluster. */
 @Tag("slow")
-final class OtherClusterTest {
+final class RemoteTopicsTest {
   private static final String SOURCE = "KafkaSource";
   private static final String TLS = "tls: {certificateFile: web-ca.pem}";
   private static final String LOGIN =
@@ -154,12 +154,6 @@ final class OtherClusterTest {
     return current(kind, name).freshness().flatMap(Freshness::asOf).orElse(Instant.EPOCH);
   }
 
-  private static void pause(String source) {
-    client.definitions().pause(SOURCE, source);
-    // The connector has stopped once its readers' time stands still.
-    await().until(() -> asOf("Signal", source).isBefore(Instant.now().minusSeconds(10)));
-  }
-
   private static KafkaClients local() {
     return new KafkaClients(cluster.addresses(NodeRole.KAFKA).get(0));
   }
@@ -229,7 +223,8 @@ final class OtherClusterTest {
 
     send("shop", 0, "open", 1);
     Instant sessionEnd = Instant.now().plusSeconds(20);
-    pause("shop");
+    client.definitions().pause(SOURCE, "shop");
+    awaitStatus("Session", "visits", "KafkaSource shop is behind, because it is paused");
     Topics.get(
         other.topics().admin().createPartitions(Map.of("shop", NewPartitions.increaseTo(3))).all(),
         "add partitions");
@@ -237,7 +232,7 @@ final class OtherClusterTest {
     send("shop", 0, "expired", 3);
     var before = Map.of(new TopicPartition("shop", 0), RecordsToDelete.beforeOffset(9));
     Topics.get(other.topics().admin().deleteRecords(before).all(), "delete records");
-    awaitStatus("Session", "visits", "KafkaSource shop is behind, because it is paused");
+
     await().until(() -> Instant.now().isAfter(sessionEnd.plusSeconds(5)));
     assertTrue(values("visits", "open").toString().contains("\"open\":true"));
 
