@@ -275,8 +275,7 @@ final class DispatcherAssembly implements NodeRuntime.Assembly {
     AdminService admin =
         new AdminService(leader, new NamespaceIds(map::current), sizer, eventTopics);
     TailService tails = new TailService(reads, System::nanoTime);
-    DefinitionService definitions =
-        new DefinitionService(leader, context.kafka(), context::clusterName, map::current);
+    DefinitionService definitions = new DefinitionService(leader, context);
     PartUploads uploads = new PartUploads(map::current, quotas, channels::forScans, timer);
     List<BindableService> blocking = new ArrayList<>();
     families.forEach(family -> blocking.addAll(family.dispatcherServices(context)));

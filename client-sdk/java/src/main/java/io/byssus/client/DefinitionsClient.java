@@ -6,6 +6,7 @@ import io.byssus.client.definitions.DefinitionDescription;
 import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.client.definitions.GenerationState;
 import io.byssus.client.definitions.PausedDefinition;
+import io.byssus.client.definitions.Trial;
 import io.byssus.client.internal.admin.AdminChange;
 import io.byssus.client.internal.admin.DefinitionCodec;
 import io.byssus.clustermap.Pages;
@@ -20,6 +21,7 @@ import io.byssus.proto.definitions.v1.PauseDefinitionRequest;
 import io.byssus.proto.definitions.v1.RebuildDefinitionRequest;
 import io.byssus.proto.definitions.v1.ResumeDefinitionRequest;
 import io.byssus.proto.definitions.v1.RollbackDefinitionRequest;
+import io.byssus.proto.definitions.v1.TryDefinitionRequest;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.time.Instant;
@@ -76,6 +78,27 @@ public final class DefinitionsClient {
    */
   public List<AppliedDefinition> validate(String yaml) {
     return apply(yaml, true);
+  }
+
+  /**
+   * Computes results of a definition from the current rows of its inputs, which must be running.
+   * Nothing is created. It needs the permissions of {@link #apply}.
+   *
+   * @param name selects a definition of the text; may be empty if only one can be tried
+   * @param keys at most 20; without keys, the first three results are computed
+   * @throws InvalidRequestException as {@link #apply}, and if the definition does not fit its
+   *     tables
+   */
+  public Trial trial(String yaml, String name, List<Key> keys) {
+    var request = TryDefinitionRequest.newBuilder().setYaml(yaml).setName(name);
+    keys.forEach(
+        key ->
+            request
+                .addKeysBuilder()
+                .setPartitionKey(key.partitionKeyUtf8())
+                .setSortKey(key.sortKeyUtf8()));
+    return DefinitionCodec.trial(
+        call(DefinitionServiceGrpc.getTryDefinitionMethod(), request.build()));
   }
 
   private List<AppliedDefinition> apply(String yaml, boolean validateOnly) {

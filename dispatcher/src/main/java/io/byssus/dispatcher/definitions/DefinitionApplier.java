@@ -18,6 +18,7 @@ import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.internal.v1.DefinitionText;
 import io.byssus.proto.internal.v1.Reconnection;
+import io.byssus.proto.internal.v1.StoredDefinition;
 import io.byssus.runtime.SecurityMode;
 import io.byssus.runtime.config.ConfigException;
 import io.byssus.runtime.config.ConfigProblem;
@@ -122,19 +123,31 @@ final class DefinitionApplier {
             .containsKey(Alert.STALENESS.setting());
   }
 
-  /** What became of each document, in the order of the text. */
-  List<AppliedDefinition> apply(
-      boolean validateOnly, ClusterImage cluster, DefaultPartitions partitions) {
-    int clusterFormat = cluster.format();
-    var graph = new DefinitionGraph(stored.all(""));
-    if (clusterFormat >= Formats.DEFAULT_PARTITIONS) {
-      definitions.replaceAll(each -> partitions.resolve(each, graph.generations(each.name())));
-    }
+  List<CheckedDefinition> definitions() {
+    return List.copyOf(definitions);
+  }
+
+  /** Adds the definitions to the graph, and checks what depends on their inputs. */
+  void link(DefinitionGraph graph) {
     definitions.forEach(each -> graph.put(each.name(), each.spec(), each.inputs()));
     requireInputs(graph);
     for (CheckedDefinition each : definitions) {
       access.requireIndirect(each.name(), each.spec(), graph.specs(each.inputs()));
     }
+  }
+
+  /** What became of each document, in the order of the text. */
+  List<AppliedDefinition> apply(
+      boolean validateOnly,
+      List<StoredDefinition> before,
+      ClusterImage cluster,
+      DefaultPartitions partitions) {
+    int clusterFormat = cluster.format();
+    var graph = new DefinitionGraph(before);
+    if (clusterFormat >= Formats.DEFAULT_PARTITIONS) {
+      definitions.replaceAll(each -> partitions.resolve(each, graph.generations(each.name())));
+    }
+    link(graph);
     List<DefinitionText> texts = definitions.stream().map(each -> text(each, graph)).toList();
     boolean reconnects = clusterFormat >= Formats.RECONNECTIONS;
     List<DefinitionText> storable = new ArrayList<>();

@@ -3,10 +3,12 @@ package io.byssus.dispatcher.definitions;
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.DefinitionName;
+import io.byssus.definitions.family.DispatcherContext;
 import io.byssus.definitions.yaml.DefinitionKinds;
 import io.byssus.dispatcher.calls.LeaderCalls;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
+import io.byssus.proto.definitions.v1.AppliedDefinition;
 import io.byssus.proto.definitions.v1.ApplyDefinitionsRequest;
 import io.byssus.proto.definitions.v1.ApplyDefinitionsResponse;
 import io.byssus.proto.definitions.v1.Definition;
@@ -27,6 +29,8 @@ import io.byssus.proto.definitions.v1.ResumeDefinitionRequest;
 import io.byssus.proto.definitions.v1.ResumeDefinitionResponse;
 import io.byssus.proto.definitions.v1.RollbackDefinitionRequest;
 import io.byssus.proto.definitions.v1.RollbackDefinitionResponse;
+import io.byssus.proto.definitions.v1.TryDefinitionRequest;
+import io.byssus.proto.definitions.v1.TryDefinitionResponse;
 import io.byssus.proto.internal.v1.DefinitionText;
 import io.byssus.proto.internal.v1.ListStoredDefinitionsRequest;
 import io.byssus.proto.internal.v1.ListStoredDefinitionsResponse;
@@ -34,7 +38,6 @@ import io.byssus.proto.internal.v1.StoredDefinition;
 import io.byssus.runtime.DefinitionResponses;
 import io.byssus.runtime.Rpcs;
 import io.byssus.runtime.access.Caller;
-import io.byssus.runtime.kafka.KafkaClients;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import java.time.Duration;
@@ -49,20 +52,16 @@ public final class DefinitionService implements BindableService {
   private static final String REBUILT = "# Rebuild ";
 
   private final StoredDefinitions stored;
-  private final KafkaClients kafka;
+  private final DispatcherContext context;
   private final Supplier<String> clusterName;
   private final Supplier<ClusterImage> map;
   private final DefinitionEndpoints endpoints = new DefinitionEndpoints();
 
   /** A service that stores nothing itself. */
-  public DefinitionService(
-      LeaderCalls leader,
-      KafkaClients kafka,
-      Supplier<String> clusterName,
-      Supplier<ClusterImage> map) {
-    this.kafka = kafka;
-    this.map = map;
-    this.clusterName = clusterName;
+  public DefinitionService(LeaderCalls leader, DispatcherContext context) {
+    this.context = context;
+    this.map = context.map();
+    this.clusterName = context::clusterName;
     stored = new StoredDefinitions(leader);
   }
 
@@ -70,6 +69,7 @@ public final class DefinitionService implements BindableService {
   public ServerServiceDefinition bindService() {
     return Rpcs.of(DefinitionServiceGrpc.getServiceDescriptor())
         .unary(DefinitionServiceGrpc.getApplyDefinitionsMethod(), this::applyDefinitions)
+        .unary(DefinitionServiceGrpc.getTryDefinitionMethod(), this::tryDefinition)
         .unary(DefinitionServiceGrpc.getGetDefinitionMethod(), this::getDefinition)
         .unary(DefinitionServiceGrpc.getListDefinitionsMethod(), this::listDefinitions)
         .unary(DefinitionServiceGrpc.getDeleteDefinitionMethod(), this::deleteDefinition)
@@ -95,10 +95,23 @@ public final class DefinitionService implements BindableService {
     text.refuseUnsafeSettings(clusterName.get());
     text.refuseNewerSettings(map.get().format());
     var partitions =
-        new DefaultPartitions(() -> DefaultPartitions.hasOneBroker(kafka, clusterName.get()));
+        new DefaultPartitions(
+            () -> DefaultPartitions.hasOneBroker(context.kafka(), clusterName.get()));
+    List<StoredDefinition> before = stored.all("");
+    var trials = new DefinitionTrials(context, before, text.definitions());
+    List<AppliedDefinition> applied =
+        text.apply(request.getValidateOnly(), before, map.get(), partitions);
     return ApplyDefinitionsResponse.newBuilder()
-        .addAllApplied(text.apply(request.getValidateOnly(), map.get(), partitions))
+        .addAllApplied(trials.check(applied, request.getValidateOnly()))
         .build();
+  }
+
+  private TryDefinitionResponse tryDefinition(TryDefinitionRequest request) {
+    DefinitionApplier text = new DefinitionApplier(stored, access(), request.getYaml());
+    text.refuseUnsafeSettings(clusterName.get());
+    List<StoredDefinition> all = stored.all("");
+    text.link(new DefinitionGraph(all));
+    return new DefinitionTrials(context, all, text.definitions()).run(request);
   }
 
   private GetDefinitionResponse getDefinition(GetDefinitionRequest request) {

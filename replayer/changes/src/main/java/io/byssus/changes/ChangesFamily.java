@@ -3,6 +3,7 @@ package io.byssus.changes;
 import io.byssus.changes.service.CatalogService;
 import io.byssus.changes.service.ChangeService;
 import io.byssus.changes.source.SourceRun;
+import io.byssus.changes.source.TableRows;
 import io.byssus.changes.verify.Verification;
 import io.byssus.changes.verify.VerificationSchedule;
 import io.byssus.changes.verify.VerificationSpec;
@@ -22,6 +23,7 @@ import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.flow.FlowContext;
 import io.byssus.tables.flow.GenerationFlow;
+import io.byssus.tables.flow.RowLookup;
 import io.byssus.tables.flow.TableFamily;
 import io.grpc.BindableService;
 import java.util.List;
@@ -106,6 +108,11 @@ public final class ChangesFamily implements TableFamily {
         new SinkNames(context.clusterName(), generation.definition().name(), generation.number());
     return target(generation.spec())
         .flow(generation, table -> sink.namespace(table).equals(namespace), context);
+  }
+
+  @Override
+  public Optional<RowLookup> lookup(String source, ChangeSourceSpec spec, ReplayerContext context) {
+    return Optional.of(TableRows.of(source, spec, context));
   }
 
   private static TargetSpec target(Object sink) {

@@ -76,6 +76,11 @@ public interface DefinitionKind<T> {
     return Map.of();
   }
 
+  /** Whether a replayer can check and try the definition before it is applied. */
+  default boolean hasTrials(T spec) {
+    return false;
+  }
+
   /** The value of the setting {@link Partitions}; empty if the kind does not have it. */
   default OptionalInt partitions(T spec) {
     return OptionalInt.empty();

@@ -36,6 +36,7 @@ final class OperationHost implements AutoCloseable {
       new AssignedTasks<>(Operation::getId, this::start, one -> one.operation.cancel());
   private final ExecutorService threads = Threads.perTask("operation");
   private volatile Known known = new Known(List.of(), generation -> null);
+  private volatile Optional<Function<ReadGeneration, ReplayerContext>> contexts = Optional.empty();
 
   private record Known(
       List<ReadGeneration> generations, Function<ReadGeneration, ReplayerContext> context) {}
@@ -45,6 +46,12 @@ final class OperationHost implements AutoCloseable {
   /** Takes note of the generations that there are. */
   void knows(List<ReadGeneration> generations, Function<ReadGeneration, ReplayerContext> context) {
     known = new Known(generations, context);
+    contexts = Optional.of(context);
+  }
+
+  /** The context for other work outside a generation's run; empty before {@link #knows}. */
+  Optional<ReplayerContext> context(ReadGeneration generation) {
+    return contexts.map(each -> each.apply(generation));
   }
 
   /** Begins and gives up what is due; these are all that this process is to do. Returns at once. */

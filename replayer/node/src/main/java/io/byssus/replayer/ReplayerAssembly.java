@@ -40,6 +40,9 @@ final class ReplayerAssembly implements NodeRuntime.Assembly {
     ConnectHost connect = new ConnectHost(metrics, node.security().credentials());
     GrpcListener.Builder services =
         node.listener("replayer-grpc").service(new WorkerCallService(connect));
+    var operations = new OperationHost();
+    services.service(
+        new TrialService(families, !config.reservedFor().isEmpty(), operations::context));
     families.forEach(family -> family.replayerServices().forEach(services::service));
     node.closeAtStop("listener", node.listen(services));
     ClientHost client =
@@ -63,7 +66,7 @@ final class ReplayerAssembly implements NodeRuntime.Assembly {
                 guard),
             metrics);
     FreshnessLoop freshness = node.closeAtStop("freshness", new FreshnessLoop(metrics));
-    OperationHost operations = node.closeAtStop("operations", new OperationHost());
+    node.closeAtStop("operations", operations);
     definitions =
         new DefinitionLoop(
             new DefinitionLoop.Dependencies(

@@ -6,6 +6,8 @@ import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.OperationTask;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.definitions.family.TrialTask;
+import io.byssus.proto.definitions.v1.TryDefinitionResponse;
 import io.byssus.runtime.Meters;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.flow.FlowContext;
@@ -14,10 +16,12 @@ import io.byssus.tables.flow.TableFamily;
 import io.byssus.views.pipeline.ViewFlow;
 import io.byssus.views.run.ViewExplanation;
 import io.byssus.views.run.ViewRun;
+import io.byssus.views.run.ViewTrial;
 import io.byssus.views.run.ViewVerification;
 import io.byssus.views.service.ViewService;
 import io.byssus.views.spec.ViewSpec;
 import io.grpc.BindableService;
+import java.io.IOException;
 import java.util.List;
 import java.util.function.DoubleSupplier;
 
@@ -59,6 +63,11 @@ public final class ViewsFamily implements TableFamily {
       case ViewExplanation.KIND -> ViewExplanation.run(task, generation, context);
       default -> TableFamily.super.operate(task, generation, context);
     };
+  }
+
+  @Override
+  public TryDefinitionResponse trial(TrialTask task, ReplayerContext context) throws IOException {
+    return ViewTrial.run(task, context);
   }
 
   @Override

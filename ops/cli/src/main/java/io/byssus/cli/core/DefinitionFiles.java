@@ -125,9 +125,12 @@ public final class DefinitionFiles {
   /** The problems that the cluster found, as those of the files. */
   public BadDefinitions refusal(InvalidRequestException refusal) {
     return new BadDefinitions(
-        DefinitionProblem.of(refusal.problems()).stream()
-            .map(problem -> place(problem.line(), problem.column()) + ": " + problem.text())
-            .toList());
+        DefinitionProblem.of(refusal.problems()).stream().map(this::show).toList());
+  }
+
+  /** A problem of the whole text, with its place in its file. */
+  public String show(DefinitionProblem problem) {
+    return place(problem.line(), problem.column()) + ": " + problem.text();
   }
 
   /** The problems that were found here, as those of the files. */
@@ -149,10 +152,10 @@ public final class DefinitionFiles {
   }
 
   /** Files whose definitions cannot be used; a line for each problem, with its place. */
-  static final class BadDefinitions extends RuntimeException {
+  public static final class BadDefinitions extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    BadDefinitions(List<String> problems) {
+    public BadDefinitions(List<String> problems) {
       super(String.join("\n", problems));
     }
   }

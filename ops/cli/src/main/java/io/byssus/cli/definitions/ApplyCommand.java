@@ -51,7 +51,11 @@ public final class ApplyCommand extends Subcommand {
   @Mixin private Connection connection;
   @Mixin private Output output;
 
-  @Option(names = "--dry-run", description = "Show what would change, without changing anything.")
+  @Option(
+      names = "--dry-run",
+      description =
+          "Show what would change, without changing anything. Exit code 2 if a view does not fit"
+              + " the tables of a running source.")
   private boolean dryRun;
 
   @Option(
@@ -82,6 +86,9 @@ public final class ApplyCommand extends Subcommand {
         each.warnings()
             .forEach(warning -> streams.err().println("warning: " + name(each) + ": " + warning));
       }
+      if (patience == null || dryRun) {
+        reportChecks(applied);
+      }
       if (output.json()) {
         Output.printAll(streams, applied, DefinitionJson::of);
       } else {
@@ -103,6 +110,24 @@ public final class ApplyCommand extends Subcommand {
       }
       return exit;
     }
+  }
+
+  /** A plain apply only warns, because a view may precede its migration. */
+  private void reportChecks(List<AppliedDefinition> applied) {
+    List<String> problems = new ArrayList<>();
+    for (AppliedDefinition each : applied) {
+      each.unchecked()
+          .ifPresent(
+              why ->
+                  streams
+                      .err()
+                      .println("note: the tables of " + name(each) + " were not checked: " + why));
+      each.schemaProblems().forEach(problem -> problems.add(files.show(problem)));
+    }
+    if (dryRun && !problems.isEmpty()) {
+      throw new DefinitionFiles.BadDefinitions(problems);
+    }
+    problems.forEach(problem -> streams.err().println("warning: " + problem));
   }
 
   /** The command that reads a document of a view, from the cluster that this command uses. */

@@ -13,6 +13,7 @@ import picocli.CommandLine.Command;
           + " two-column key."
     },
     subcommands = {
+      ViewsTryCommand.class,
       ViewsGetCommand.class,
       ViewsListCommand.class,
       ViewsScanCommand.class,

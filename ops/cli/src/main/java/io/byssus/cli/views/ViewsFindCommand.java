@@ -1,9 +1,6 @@
 package io.byssus.cli.views;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.byssus.cli.core.ClientCommand;
@@ -158,18 +155,12 @@ final class ViewsFindCommand extends ClientCommand {
   }
 
   private String paramsJson() {
-    JsonMapper exact =
-        JsonMapper.builder()
-            .enable(
-                DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS,
-                DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-            .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
-            .build();
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     params.forEach(
         (name, text) -> {
           try {
-            json.set(name, text.isBlank() ? json.textNode(text) : exact.readTree(text));
+            json.set(
+                name, text.isBlank() ? json.textNode(text) : JsonDifferences.EXACT.readTree(text));
           } catch (JsonProcessingException notJson) {
             json.put(name, text);
           }

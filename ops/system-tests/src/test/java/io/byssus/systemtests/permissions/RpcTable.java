@@ -26,6 +26,7 @@ import io.byssus.proto.internal.v1.PurgeServiceGrpc;
 import io.byssus.proto.internal.v1.ReplayerServiceGrpc;
 import io.byssus.proto.internal.v1.ServerSpaceServiceGrpc;
 import io.byssus.proto.internal.v1.ShardServiceGrpc;
+import io.byssus.proto.internal.v1.TrialServiceGrpc;
 import io.byssus.proto.kv.v1.KvServiceGrpc;
 import io.byssus.proto.kv.v1.TailServiceGrpc;
 import io.byssus.proto.mergequeue.v1.MergeQueueServiceGrpc;
@@ -72,6 +73,7 @@ final class RpcTable {
           MergeQueueServiceGrpc.getServiceDescriptor(),
           ShardServiceGrpc.getServiceDescriptor(),
           CatalogServiceGrpc.getServiceDescriptor(),
+          TrialServiceGrpc.getServiceDescriptor(),
           ControlPlaneServiceGrpc.getServiceDescriptor(),
           PolicyServiceGrpc.getServiceDescriptor(),
           DefinitionStoreServiceGrpc.getServiceDescriptor(),

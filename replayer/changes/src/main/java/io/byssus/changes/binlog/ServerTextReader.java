@@ -8,6 +8,7 @@ import io.byssus.changes.columns.Options;
 import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.TableReader;
 import io.byssus.tables.TableName;
+import io.byssus.tables.flow.RowQuery;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -51,6 +53,7 @@ final class ServerTextReader implements TableReader {
   private final List<ServerTextColumn> key = new ArrayList<>();
   private final List<KeyCondition.Part> keyParts = new ArrayList<>();
   private final List<ServerTextColumn> columns = new ArrayList<>();
+  private final Map<String, KeyCondition.Part> visible = new HashMap<>();
   private Connection connection;
   private boolean mysql;
   private String table;
@@ -68,6 +71,7 @@ final class ServerTextReader implements TableReader {
     key.clear();
     keyParts.clear();
     columns.clear();
+    visible.clear();
     try (Statement statement = connection().createStatement()) {
       // In a table without a primary key, PRI marks the unique key that the server uses instead.
       Map<String, ServerTextColumn> primary = new HashMap<>();
@@ -80,6 +84,9 @@ final class ServerTextReader implements TableReader {
           }
           if (!excluded.test(name + "." + field)) {
             columns.add(new ServerTextColumn(field, type, masked.test(name + "." + field)));
+          }
+          if (!excluded.or(masked).test(name + "." + field)) {
+            visible.put(field, new KeyCondition.Part(field, type, Options.labels(type), false));
           }
         }
       }
@@ -135,7 +142,7 @@ final class ServerTextReader implements TableReader {
   @Override
   public void after(List<String> last, int limit, BiConsumer<List<String>, byte[]> rows)
       throws DatabaseException {
-    read(KeyCondition.after(keyParts, last, limit), columns, rows);
+    read(KeyCondition.after(keyParts, last, limit), columns, 0, rows);
   }
 
   @Override
@@ -150,18 +157,40 @@ final class ServerTextReader implements TableReader {
     lookUp(keys, List.of(), (found, row) -> present.accept(found));
   }
 
+  @Override
+  public boolean matching(RowQuery query, BiConsumer<List<String>, byte[]> rows)
+      throws DatabaseException {
+    if (!visible.keySet().containsAll(query.columns())
+        || !visible.keySet().containsAll(query.orderBy())) {
+      return false;
+    }
+    KeyCondition selected =
+        KeyCondition.of(query.columns().stream().map(visible::get).toList(), query.values());
+    var order = new StringJoiner(", ", " ORDER BY ", "").setEmptyValue("");
+    query.orderBy().forEach(name -> order.add(quoted(name) + (query.descending() ? " DESC" : "")));
+    read(
+        new KeyCondition(selected.sql() + order + " LIMIT " + query.limit(), selected.arguments()),
+        columns,
+        RowQuery.TIMEOUT_SECONDS,
+        rows);
+    return true;
+  }
+
   private void lookUp(
       Collection<List<String>> keys,
       List<ServerTextColumn> fields,
       BiConsumer<List<String>, byte[]> rows)
       throws DatabaseException {
     for (List<List<String>> some : Iterables.partition(keys, KEYS_PER_STATEMENT)) {
-      read(KeyCondition.of(keyParts, some), fields, rows);
+      read(KeyCondition.of(keyParts, some), fields, 0, rows);
     }
   }
 
   private void read(
-      KeyCondition condition, List<ServerTextColumn> fields, BiConsumer<List<String>, byte[]> rows)
+      KeyCondition condition,
+      List<ServerTextColumn> fields,
+      int timeoutSeconds,
+      BiConsumer<List<String>, byte[]> rows)
       throws DatabaseException {
     String select =
         Stream.concat(key.stream(), fields.stream())
@@ -169,6 +198,7 @@ final class ServerTextReader implements TableReader {
             .collect(Collectors.joining(", ", "SELECT ", " FROM " + table + condition.sql()));
     try (PreparedStatement statement = connection().prepareStatement(select)) {
       statement.setFetchSize(FETCHED_ROWS);
+      statement.setQueryTimeout(timeoutSeconds);
       condition.bind(statement);
       try (ResultSet found = statement.executeQuery()) {
         while (found.next()) {

@@ -1,6 +1,7 @@
 package io.byssus.changes.database;
 
 import io.byssus.tables.TableName;
+import io.byssus.tables.flow.RowQuery;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -31,6 +32,16 @@ public interface TableReader extends AutoCloseable {
   /** Reads the rows that have these keys. */
   void withKeys(Collection<List<String>> keys, BiConsumer<List<String>, byte[]> rows)
       throws DatabaseException;
+
+  /**
+   * Reads the rows whose captured, unmasked columns have given values.
+   *
+   * @return false, without reading, if the system cannot select by these columns
+   */
+  default boolean matching(RowQuery query, BiConsumer<List<String>, byte[]> rows)
+      throws DatabaseException {
+    return false;
+  }
 
   /** Reports which of these keys have a row. */
   void keys(Collection<List<String>> keys, Consumer<List<String>> present) throws DatabaseException;

@@ -10,9 +10,11 @@ import io.byssus.client.NamespaceChanges;
 import io.byssus.client.NamespaceNotFoundException;
 import io.byssus.client.ReadOptions;
 import io.byssus.client.RecordChunk;
+import io.byssus.client.Scan;
 import io.byssus.client.StoredRecord;
 import io.byssus.model.Position;
 import io.byssus.tables.TableName;
+import io.byssus.tables.flow.RowQuery;
 import io.byssus.tables.namespace.NamespaceOrigin;
 import java.util.Collection;
 import java.util.List;
@@ -86,6 +88,32 @@ final class NamespaceReader implements TableReader {
       throws DatabaseException {
     // A key that seems to be missing is read again by withKeys.
     get(keys, Consistency.EVENTUAL, record -> present.accept(RecordRows.columns(record.key())));
+  }
+
+  @Override
+  public boolean matching(RowQuery query, BiConsumer<List<String>, byte[]> rows)
+      throws DatabaseException {
+    if (!query.columns().equals(List.of(NamespaceOrigin.PARTITION_KEY))
+        || !query.orderBy().isEmpty()) {
+      return false;
+    }
+    int left = query.limit();
+    for (Key key :
+        query.values().stream()
+            .flatMap(texts -> key(List.of(texts.get(0), "")).stream())
+            .toList()) {
+      try (var records =
+          source.scan(
+              Scan.of(key.partitionKey()),
+              ReadOptions.defaults().withConsistency(Consistency.LINEARIZABLE))) {
+        for (; left > 0 && records.hasNext(); left--) {
+          pass(records.next(), rows);
+        }
+      } catch (ByssusClientException e) {
+        throw new DatabaseException(DatabaseException.Kind.OTHER, e);
+      }
+    }
+    return true;
   }
 
   private void get(Collection<List<String>> texts, Consistency level, Consumer<StoredRecord> found)

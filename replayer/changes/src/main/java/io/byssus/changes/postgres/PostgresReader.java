@@ -7,14 +7,18 @@ import io.byssus.changes.database.TableReader;
 import io.byssus.changes.postgres.TableDefinition.Column;
 import io.byssus.changes.postgres.TableDefinition.KeyColumn;
 import io.byssus.tables.TableName;
+import io.byssus.tables.flow.RowQuery;
 import io.byssus.tables.postgres.PostgresType;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -115,6 +119,34 @@ final class PostgresReader implements TableReader {
   public void keys(Collection<List<String>> keys, Consumer<List<String>> present)
       throws DatabaseException {
     read(keyExpressions, () -> hasKey(keys), values -> present.accept(key(values)));
+  }
+
+  @Override
+  public boolean matching(RowQuery wanted, BiConsumer<List<String>, byte[]> rows)
+      throws DatabaseException {
+    Map<String, Column> visible = new HashMap<>();
+    query.columns().stream()
+        .filter(column -> !catalog.selection().masks(table.name(), column.name()))
+        .forEach(column -> visible.put(column.name(), column));
+    if (!visible.keySet().containsAll(wanted.columns())
+        || !visible.keySet().containsAll(wanted.orderBy())) {
+      return false;
+    }
+    var order = new StringJoiner(", ", " ORDER BY ", "").setEmptyValue("");
+    String direction = wanted.descending() ? " DESC NULLS LAST" : " NULLS FIRST";
+    wanted.orderBy().forEach(name -> order.add(TableQuery.column(name) + direction));
+    List<Column> compared = wanted.columns().stream().map(visible::get).toList();
+    read(
+        allExpressions,
+        () -> {
+          session.execute("SET statement_timeout = '" + RowQuery.TIMEOUT_SECONDS + "s'");
+          return query.hasValues(session, compared, wanted.values())
+              + order
+              + " LIMIT "
+              + wanted.limit();
+        },
+        values -> rows.accept(key(values), json(values)));
+    return true;
   }
 
   /** A mirror may have keys from before the key was redefined. */

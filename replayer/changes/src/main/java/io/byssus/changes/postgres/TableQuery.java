@@ -2,10 +2,12 @@ package io.byssus.changes.postgres;
 
 import io.byssus.changes.postgres.TableDefinition.Column;
 import io.byssus.changes.postgres.TableDefinition.KeyColumn;
+import io.byssus.tables.postgres.PostgresType;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.StringJoiner;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -100,9 +102,37 @@ final class TableQuery {
    * session must not be in a transaction.
    */
   List<List<String>> valid(Session session, List<List<String>> keys) throws SQLException {
+    return valid(session, keys, some -> "SELECT FROM (" + values(some) + ") AS k");
+  }
+
+  /** The condition that columns have one of these lists of texts; see {@link #valid}. */
+  String hasValues(Session session, List<Column> compared, List<List<String>> values)
+      throws SQLException {
+    return hasValues(
+        compared, valid(session, values, some -> select("", hasValues(compared, some))));
+  }
+
+  private static String hasValues(List<Column> compared, List<List<String>> values) {
+    var any = new StringJoiner(" OR ").setEmptyValue("false");
+    for (List<String> texts : values) {
+      any.add(
+          join(
+              texts.size(),
+              " AND ",
+              i ->
+                  column(compared.get(i).name())
+                      + " = "
+                      + literal(compared.get(i).type(), texts.get(i))));
+    }
+    return any.toString();
+  }
+
+  private static List<List<String>> valid(
+      Session session, List<List<String>> keys, Function<List<List<String>>, String> select)
+      throws SQLException {
     try {
       if (!keys.isEmpty()) {
-        session.execute("SELECT FROM (" + values(keys) + ") AS k LIMIT 0");
+        session.execute(select.apply(keys) + " LIMIT 0");
       }
       return keys;
     } catch (SQLException e) {
@@ -112,8 +142,8 @@ final class TableQuery {
       }
       List<List<String>> valid = new ArrayList<>();
       if (keys.size() > 1) {
-        valid.addAll(valid(session, keys.subList(0, keys.size() / 2)));
-        valid.addAll(valid(session, keys.subList(keys.size() / 2, keys.size())));
+        valid.addAll(valid(session, keys.subList(0, keys.size() / 2), select));
+        valid.addAll(valid(session, keys.subList(keys.size() / 2, keys.size()), select));
       }
       return valid;
     }
@@ -127,9 +157,12 @@ final class TableQuery {
 
   private String literal(int index, List<String> key) {
     KeyColumn column = table.key().get(index);
+    return literal(column.type(), key.get(index)) + "::" + column.sqlType();
+  }
+
+  private static String literal(PostgresType type, String text) {
     // The protocol cannot carry NUL.
-    String input = column.type().input(key.get(index)).replace('\0', '\uFFFD');
-    return Session.literal(input) + "::" + column.sqlType();
+    return Session.literal(type.input(text).replace('\0', '\uFFFD'));
   }
 
   private String compare(int index, Function<KeyOrder, String> operator, String value) {

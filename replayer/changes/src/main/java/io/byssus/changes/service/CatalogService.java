@@ -1,15 +1,12 @@
 package io.byssus.changes.service;
 
-import io.byssus.clustermap.PeerChannel;
 import io.byssus.definitions.family.DispatcherContext;
+import io.byssus.definitions.family.ReplayerCalls;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
-import io.byssus.model.GrpcErrors;
-import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.proto.internal.v1.CatalogServiceGrpc;
-import io.byssus.proto.internal.v1.Node;
 import io.byssus.proto.internal.v1.ReadColumnsRequest;
 import io.byssus.proto.internal.v1.ReadColumnsResponse;
 import io.byssus.runtime.Rpcs;
@@ -18,10 +15,7 @@ import io.byssus.tables.SourceDatabases;
 import io.byssus.tables.TableName;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.StatusRuntimeException;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -60,36 +54,15 @@ public final class CatalogService implements BindableService {
 
   /** Asks the replayers in random order, because a reserved one has no change sources. */
   static ReadColumnsResponse call(DispatcherContext context, ReadColumnsRequest request) {
-    List<Node> replayers = new ArrayList<>(context.map().get().nodes());
-    replayers.removeIf(node -> node.getRole() != NodeRole.REPLAYER || !node.getUp());
-    Collections.shuffle(replayers);
-    ByssusException failure = unavailable("no replayer is running");
-    for (Node replayer : replayers) {
-      try {
-        return call(replayer, context, request);
-      } catch (ByssusException e) {
-        failure = e;
-        if (!e.getMessage().contains(NOT_STARTED)) {
-          break;
-        }
-      }
-    }
-    throw failure;
-  }
-
-  private static ReadColumnsResponse call(
-      Node chosen, DispatcherContext context, ReadColumnsRequest request) {
-    PeerChannel channel =
-        PeerChannel.open(chosen.getAddress(), context.controlPlane().credentials(), settings -> {});
-    try {
-      return CatalogServiceGrpc.newBlockingStub(channel)
-          .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-          .readColumns(request);
-    } catch (StatusRuntimeException e) {
-      throw GrpcErrors.fromGrpc(e, ErrorCode.NO_REPLICA);
-    } finally {
-      channel.shutdownNow();
-    }
+    return ReplayerCalls.any(
+            context,
+            Map.of(),
+            channel ->
+                CatalogServiceGrpc.newBlockingStub(channel)
+                    .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                    .readColumns(request),
+            failure -> failure.getMessage().contains(NOT_STARTED))
+        .orElseThrow(() -> unavailable("no replayer is running"));
   }
 
   private ReadColumnsResponse readColumns(ReadColumnsRequest request) {

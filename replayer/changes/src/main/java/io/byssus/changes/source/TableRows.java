@@ -10,12 +10,16 @@ import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableName;
+import io.byssus.tables.flow.RowLookup;
+import io.byssus.tables.flow.RowQuery;
+import java.io.IOException;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
@@ -23,7 +27,7 @@ import java.util.function.UnaryOperator;
  * Reads rows from a change source's database in the form that their mirrors must have. Not
  * thread-safe.
  */
-public final class TableRows implements SourceRows, AutoCloseable {
+public final class TableRows implements SourceRows, RowLookup {
   /**
    * A row.
    *
@@ -33,6 +37,7 @@ public final class TableRows implements SourceRows, AutoCloseable {
   public record Row(RowKey key, ByteString json) {}
 
   private final TableReader reader;
+  private TableName queried;
 
   private TableRows(TableReader reader) {
     this.reader = reader;
@@ -102,6 +107,32 @@ public final class TableRows implements SourceRows, AutoCloseable {
     Set<RowKey> present = new HashSet<>();
     reader.keys(keys.stream().map(this::columns).toList(), key -> present.add(RowKey.of(key)));
     return present;
+  }
+
+  @Override
+  public boolean read(TableName table, RowQuery query, BiConsumer<RowKey, ByteString> rows)
+      throws IOException {
+    BiConsumer<List<String>, byte[]> found =
+        (key, json) -> rows.accept(RowKey.of(key), UnsafeByteOperations.unsafeWrap(json));
+    try {
+      if (!table.equals(queried) && !reader.open(table)) {
+        throw new IOException(table + " cannot be captured; 'byssus describe' shows why");
+      }
+      queried = table;
+      if (query.columns().isEmpty()) {
+        reader.after(List.of(), query.limit(), found);
+      } else if (query.columns().equals(keyNames())) {
+        reader.withKeys(query.values(), found);
+      } else {
+        return reader.matching(query, found);
+      }
+      return true;
+    } catch (DatabaseException e) {
+      throw new IOException(
+          "failed to read %s by %s; check the database, and that these columns have an index: %s"
+              .formatted(table, query.columns(), e.getMessage()),
+          e);
+    }
   }
 
   /** The names of the open table's primary key columns. */

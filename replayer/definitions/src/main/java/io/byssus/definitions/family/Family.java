@@ -2,9 +2,11 @@ package io.byssus.definitions.family;
 
 import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.DefinitionName;
+import io.byssus.proto.definitions.v1.TryDefinitionResponse;
 import io.byssus.runtime.Meters;
 import io.grpc.BindableService;
 import io.grpc.MethodDescriptor;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -129,5 +131,16 @@ public interface Family {
       throws Exception {
     throw new UnsupportedOperationException(
         "there is no operation '" + task.kind() + "' for " + generation.definition());
+  }
+
+  /**
+   * Compares a definition with its tables and computes a few results, without creating anything.
+   * Called in a replayer, within the caller's gRPC context, if {@link DefinitionKind#hasTrials}.
+   *
+   * @throws io.byssus.runtime.config.ConfigException if it does not fit its tables
+   * @throws IOException if an input cannot be read
+   */
+  default TryDefinitionResponse trial(TrialTask task, ReplayerContext context) throws IOException {
+    throw new UnsupportedOperationException(task.generation().definition() + " cannot be tried");
   }
 }

@@ -3,6 +3,8 @@ package io.byssus.tables.flow;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.Family;
 import io.byssus.definitions.family.MeasuredFlow;
+import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.TableGeneration;
 import java.util.Optional;
 
@@ -31,5 +33,11 @@ public interface TableFamily extends Family {
    */
   default GenerationFlow flow(TableGeneration generation, String namespace, FlowContext context) {
     return flow(generation, context);
+  }
+
+  /** Reads the current rows of a change source; empty unless this family captures them. */
+  default Optional<RowLookup> lookup(
+      String source, ChangeSourceSpec spec, ReplayerContext context) {
+    return Optional.empty();
   }
 }

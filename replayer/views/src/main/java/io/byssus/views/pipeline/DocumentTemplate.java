@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -33,6 +34,7 @@ public final class DocumentTemplate {
   private final Optional<DocumentFunction> function;
   private final LongAdder failures = new LongAdder();
   private volatile String problem = "";
+  private Consumer<String> listener = why -> {};
 
   /**
    * A template.
@@ -74,6 +76,12 @@ public final class DocumentTemplate {
   private void failed(String why) {
     failures.increment();
     problem = why;
+    listener.accept(why);
+  }
+
+  /** Also passes every later failure to a listener. */
+  public void reportTo(Consumer<String> failed) {
+    listener = failed;
   }
 
   byte[] write(Map<String, Object> row) {

@@ -120,6 +120,11 @@ public final class ViewPlan {
                 DocumentType.compiler(table, joins, layout, true).apply(where), failures));
   }
 
+  /** Whether a root row passes the view's {@code where}. */
+  public boolean selects(ByteString row) {
+    return root().holds(read(root().table(), row));
+  }
+
   /** Whether a root row with its joined rows passes the view's {@code having}. */
   boolean keeps(Map<String, Object> joined) {
     return having.isEmpty() || having.get().holds(joined);

@@ -155,6 +155,11 @@ final class RowTarget implements SinkTarget {
   }
 
   private RowState state(int table, RowChange change) {
+    return state(table, change, derived);
+  }
+
+  /** The row as it is mirrored. */
+  static RowState state(int table, RowChange change, boolean derived) {
     Optional<ByteString> json = Optional.empty();
     long tooLarge = tooLarge(change.state());
     if (tooLarge > 0) {

@@ -264,6 +264,11 @@ public record ViewSpec(
     }
 
     @Override
+    public boolean hasTrials(ViewSpec spec) {
+      return true;
+    }
+
+    @Override
     public Needs needs(String name, ViewSpec spec) {
       Needs needs = new Needs().serves(name);
       spec.function().ifPresent(needs::plugin);

@@ -3,12 +3,14 @@ package io.byssus.client.internal.admin;
 import io.byssus.client.definitions.AppliedDefinition;
 import io.byssus.client.definitions.DefinitionChange;
 import io.byssus.client.definitions.DefinitionDescription;
+import io.byssus.client.definitions.DefinitionProblem;
 import io.byssus.client.definitions.Freshness;
 import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.client.definitions.GenerationInput;
 import io.byssus.client.definitions.GenerationState;
 import io.byssus.client.definitions.Guarantee;
 import io.byssus.client.definitions.PartDescription;
+import io.byssus.client.definitions.Trial;
 import io.byssus.clustermap.health.ReleasedParts;
 import io.byssus.proto.definitions.v1.Definition;
 import io.byssus.proto.definitions.v1.Endpoint;
@@ -17,6 +19,7 @@ import io.byssus.proto.definitions.v1.GenerationProblem;
 import io.byssus.proto.definitions.v1.GenerationProblemKind;
 import io.byssus.proto.definitions.v1.GenerationStatus;
 import io.byssus.proto.definitions.v1.PartStatus;
+import io.byssus.proto.definitions.v1.TryDefinitionResponse;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -34,7 +37,31 @@ public final class DefinitionCodec {
         definition(applied.getDefinition()),
         change(applied.getChange()),
         applied.getWarningsList(),
-        applied.getInPlace());
+        applied.getInPlace(),
+        applied.getSchemaProblemsList().stream()
+            .map(each -> new DefinitionProblem(each.getLine(), each.getColumn(), each.getText()))
+            .toList(),
+        text(applied.getUnchecked()));
+  }
+
+  public static Trial trial(TryDefinitionResponse trial) {
+    List<Trial.Result> results =
+        trial.getResultsList().stream()
+            .map(
+                each ->
+                    new Trial.Result(
+                        each.getKey().getPartitionKey(),
+                        each.getKey().getSortKey(),
+                        text(each.getJson()),
+                        each.getBytes(),
+                        text(each.getOmitted()),
+                        each.getFailuresList()))
+            .toList();
+    return new Trial(trial.getKind(), trial.getName(), results, trial.getWarningsList());
+  }
+
+  private static Optional<String> text(String field) {
+    return Optional.of(field).filter(text -> !text.isEmpty());
   }
 
   private static DefinitionChange change(io.byssus.proto.definitions.v1.DefinitionChange change) {

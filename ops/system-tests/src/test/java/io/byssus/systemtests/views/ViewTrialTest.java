@@ -1,0 +1,239 @@
+package io.byssus.systemtests.views;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.byssus.client.ByssusClient;
+import io.byssus.client.Key;
+import io.byssus.client.StoredRecord;
+import io.byssus.client.definitions.Trial;
+import io.byssus.cluster.NodeRole;
+import io.byssus.databases.PostgresProcess;
+import io.byssus.mariadb.EmbeddedMariaDb;
+import io.byssus.ports.FreePorts;
+import io.byssus.systemtests.CommandResult;
+import io.byssus.systemtests.TestCluster;
+import io.byssus.testkit.Program;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A tried view has the documents that are served afterwards, and a dry run finds its mistakes. */
+@Tag("slow")
+final class ViewTrialTest {
+  private static final String SOURCES =
+      """
+      --- {apiVersion: byssus/v1, kind: ChangeSource, metadata: {name: maria}, spec: {tables: [%s],
+        maskColumns: [shop.people.pin], mariadb: {address: "127.0.0.1:%d", user: %s, passwordFile: maria}}}
+      --- {apiVersion: byssus/v1, kind: ChangeSource, metadata: {name: pg}, spec: {tables: [public.*],
+        maskColumns: [public.people.pin],
+        postgresql: {address: "127.0.0.1:%d", database: shop, user: capture, passwordFile: pg}}}
+      --- {apiVersion: byssus/v1, kind: ChangeSource, metadata: {name: notes}, spec: {namespace: notes}}
+      """;
+  private static final String ORDERS =
+      """
+      ---
+      apiVersion: byssus/v1
+      kind: View
+      metadata: {name: %1$s}
+      spec:
+        from: %1$s
+        table: %2$s.orders
+        where: row.id != 2
+        joins:
+          - {name: buyer, one: %2$s.people, by: email, references: email}
+          - name: last
+            many: %2$s.items
+            by: order_id
+            orderBy: price
+            descending: true
+            limit: 2
+            joins: [{name: product, one: %2$s.products, by: code}]
+          - {name: notes, many: namespace.notes, from: notes, by: _partition_key}
+          - {name: mentions, many: namespace.notes, from: notes, by: id}
+        having: size(row.buyer) == 0 || row.buyer.name != 'n3'
+      """;
+  private static final String READER =
+      """
+      --- {apiVersion: byssus/v1, kind: View, metadata: {name: reader}, spec: {from: notes,
+        table: namespace.notes, joins: [{name: order, one: View/pg, by: id}],
+        document: {buyer: row.order.buyer.name, third: 'row.order.last[0].price / 3'}}}
+      """;
+
+  private ByssusClient client;
+  private String endpoint;
+
+  @Test
+  void trialsEqualTheServedDocumentsAndDryRunsCheckTables() throws Exception {
+    TestCluster.with(
+        "view-trials",
+        2,
+        config -> config.withNodes(1, 1, 1).withEmbedded(NodeRole.values()).withReplayers(1),
+        this::run);
+  }
+
+  private void run(TestCluster cluster) throws Exception {
+    Path folder = cluster.directory();
+    Files.writeString(folder.resolve("secrets/maria"), EmbeddedMariaDb.CAPTURE_PASSWORD);
+    Files.writeString(folder.resolve("secrets/pg"), PostgresProcess.CAPTURE_PASSWORD);
+    endpoint = cluster.processes().addresses(NodeRole.DISPATCHER).get(0);
+    String executable = Program.POSTGRESQL.require();
+    try (var maria = EmbeddedMariaDb.start(folder.resolve("mariadb"));
+        var postgres =
+            PostgresProcess.start(executable, folder.resolve("pg"), FreePorts.nextUntilExit());
+        ByssusClient opened = cluster.client().build()) {
+      client = opened;
+      maria.execute("CREATE DATABASE shop CHARACTER SET utf8mb4");
+      maria.execute(
+          tables("USE shop", "VARBINARY(4)", "UNHEX(LPAD(seq MOD 7, 2, '0'))", "seq_1_to_%d"));
+      postgres.execute(
+          tables(
+              "SELECT 1",
+              "bytea",
+              "decode(lpad((seq % 7)::text, 2, '0'), 'hex')",
+              "generate_series(1, %d) seq"));
+      command(0, "", "namespaces create notes --change-retention 1h");
+      IntStream.range(0, 6)
+          .forEach(
+              i ->
+                  client.namespace("notes").put(Key.of("" + i % 3, "s" + i), "{\"id\":" + i + "}"));
+      String sources =
+          SOURCES.formatted("%s", maria.port(), EmbeddedMariaDb.CAPTURE_USER, postgres.port());
+      String four = sources.formatted("shop.orders, shop.people, shop.items, shop.products");
+      String views = ORDERS.formatted("maria", "shop") + ORDERS.formatted("pg", "public");
+      command(0, four + views, "apply --dry-run")
+          .expect(0, "View pg were not checked: ChangeSource pg is not running");
+      command(0, four, "apply --wait");
+      checkMistakes(sources);
+
+      List<Key> keys = IntStream.rangeClosed(0, 9).mapToObj(i -> Key.of("" + i)).toList();
+      List<Trial> trials = List.of(trial(views, "maria", keys), trial(views, "pg", keys));
+      assertEquals(
+          List.of("1", "4", "5"),
+          trial(views, "pg", List.of()).results().stream()
+              .map(each -> each.partitionKey())
+              .toList());
+      assertEquals(3, client.definitions().list().size());
+      command(0, views, "apply --wait");
+      trials.forEach(this::requireServed);
+      assertTrue(
+          trials.stream()
+              .allMatch(
+                  each -> each.toString().contains("***") && !each.toString().contains("secret")));
+
+      Trial derived =
+          trial(READER, "", List.of(Key.of("1", "s1"), Key.of("2", "s2"), Key.of("1", "s4")));
+      command(0, READER, "apply --wait");
+      requireServed(derived);
+      checkOutput();
+
+      maria.execute("ALTER TABLE shop.people CHANGE pin code TEXT");
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(2))
+          .until(
+              () ->
+                  client
+                      .definitions()
+                      .get("ChangeSource", "maria")
+                      .toString()
+                      .contains("TABLE_WITHHELD"));
+      CommandResult withheld = attempt(views, "views try --name maria 1");
+      assertTrue(
+          withheld.exitCode() > 0 && withheld.err().contains("is withheld"), withheld::toString);
+      assertFalse(withheld.output().contains("secret"), withheld::toString);
+    }
+  }
+
+  /** Order 1 has more items than a trial may read. MariaDB matches the addresses in any case. */
+  private static String[] tables(String first, String binary, String code, String series) {
+    return new String[] {
+      first,
+      "CREATE TABLE people (id INT PRIMARY KEY, email VARCHAR(20) UNIQUE, name TEXT, pin TEXT)",
+      "CREATE TABLE orders (id BIGINT PRIMARY KEY, email VARCHAR(20), placed DATE)",
+      "CREATE TABLE products (code %s PRIMARY KEY, title TEXT)".formatted(binary),
+      "CREATE TABLE items (id INT PRIMARY KEY, order_id BIGINT, code %s, price DECIMAL(9, 2))"
+          .formatted(binary),
+      "CREATE INDEX by_order ON items (order_id)",
+      "CREATE TABLE later (id INT PRIMARY KEY)",
+      "INSERT INTO people SELECT seq, CONCAT('o''', seq), CONCAT('n', seq), 'secret' FROM "
+          + series.formatted(6),
+      "INSERT INTO orders SELECT seq, CONCAT(CASE seq WHEN 5 THEN 'O''' ELSE 'o''' END, NULLIF(seq,"
+          + " 6)), '2026-03-29' FROM "
+          + series.formatted(8),
+      "INSERT INTO products SELECT %s, CONCAT('p', seq) FROM %s"
+          .formatted(code, series.formatted(5)),
+      "INSERT INTO items SELECT seq, CASE WHEN seq < 20 THEN seq %% 8 ELSE 1 END, %s, NULLIF(seq %% 997, 4) * 1.5 FROM %s"
+          .formatted(code, series.formatted(20_100))
+    };
+  }
+
+  private void checkMistakes(String sources) {
+    String wrong = ORDERS.formatted("pg", "public").replace("orderBy: price", "orderBy: prize");
+    String problem =
+        "<stdin>:14:7: spec.joins[1].orderBy: public.items has no column prize; did you mean"
+            + " price?";
+    command(2, wrong, "apply --dry-run").expect(2, problem);
+    command(2, wrong, "views try").expect(2, problem);
+    String later =
+        "--- {apiVersion: byssus/v1, kind: View, metadata: {name: later}, spec: {from: maria,"
+            + " table: shop.later, document: {a: 'has(row.a) ? row.a : 0'}}}\n";
+    command(2, later, "apply --dry-run").expect(2, "does not capture table shop.later");
+    assertFalse(
+        command(0, sources.formatted("shop.*") + later, "apply --dry-run")
+            .err()
+            .contains("not checked"));
+    command(0, later, "apply").expect(0, "warning: <stdin>:1:", "View later is created");
+    client.definitions().delete("View", "later");
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(2))
+        .until(() -> client.definitions().list().size() == 3);
+  }
+
+  private void checkOutput() {
+    String changed = READER.replace("/ 3'", "/ 0', added: row._sort_key");
+    command(0, changed, "views try 1/s4 9/x")
+        .expect(
+            0,
+            "differs from the served document",
+            "+ third: null",
+            "+ added: \"s4\"",
+            "failed: row.order.last[0].price / 0",
+            "9/x (the view's table has no row with this key)");
+    command(0, READER, "views try 1/s4").expect(0, " bytes, as served");
+    command(2, READER + ORDERS.formatted("pg", "public"), "views try").expect(2, "[pg, reader]");
+  }
+
+  private Trial trial(String yaml, String name, List<Key> keys) {
+    return client.definitions().withDeadline(Duration.ofMinutes(1)).trial(yaml, name, keys);
+  }
+
+  private void requireServed(Trial trial) {
+    ViewsRun.awaitFresh(client, trial.name());
+    assertEquals(List.of(), trial.warnings());
+    assertTrue(trial.results().stream().filter(each -> each.json().isPresent()).count() > 2);
+    for (Trial.Result result : trial.results()) {
+      Optional<StoredRecord> served =
+          client.namespace(trial.name()).get(Key.of(result.partitionKey(), result.sortKey()));
+      assertEquals(served.map(StoredRecord::valueUtf8), result.json(), result::toString);
+    }
+  }
+
+  private CommandResult command(int exitCode, String yaml, String line) {
+    return attempt(yaml, line).expect(exitCode);
+  }
+
+  private CommandResult attempt(String yaml, String line) {
+    List<String> words = new ArrayList<>(List.of(line.split(" ")));
+    words.addAll(List.of("--timeout", "2m", "--endpoint", endpoint));
+    words.addAll(yaml.isEmpty() ? List.of() : List.of("-f", "-"));
+    return CommandResult.run(words, yaml);
+  }
+}

@@ -1,0 +1,234 @@
+package io.byssus.tables.trial;
+
+import com.google.protobuf.ByteString;
+import io.byssus.client.definitions.PartDescription;
+import io.byssus.definitions.DefinitionName;
+import io.byssus.definitions.family.Families;
+import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.definitions.yaml.Definitions;
+import io.byssus.expressions.JsonValues;
+import io.byssus.expressions.ValueType;
+import io.byssus.model.ByssusException;
+import io.byssus.proto.definitions.v1.PartStatus.Reason;
+import io.byssus.proto.definitions.v1.PartStatus.Role;
+import io.byssus.tables.ChangeSourceSpec;
+import io.byssus.tables.RowKey;
+import io.byssus.tables.SourceDatabases;
+import io.byssus.tables.TableInput;
+import io.byssus.tables.TableName;
+import io.byssus.tables.flow.RowLookup;
+import io.byssus.tables.flow.RowQuery;
+import io.byssus.tables.flow.TableFamily;
+import io.byssus.tables.types.Values;
+import io.grpc.Context;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The rows of one trial, within a budget. It has one connection to each source. Results of other
+ * definitions are read from the namespaces that serve them. Not thread-safe.
+ */
+public final class TrialRows implements AutoCloseable {
+  /** The limit for all tables together. */
+  public static final int MAX_ROWS = 20_000;
+
+  private static final int MAX_MEBIBYTES = 32;
+
+  /** The rows that are searched if a source cannot select by a column. */
+  private static final int MAX_SEARCHED = 5_000;
+
+  private final SourceDatabases databases;
+  private final ReplayerContext context;
+  private final Map<DefinitionName, RowLookup> sources = new HashMap<>();
+  private final Map<TableInput, Map<RowKey, ByteString>> searched = new HashMap<>();
+  private final Set<TableInput> permitted = new HashSet<>();
+  private final List<String> warnings = new ArrayList<>();
+  private long rows;
+  private long bytes;
+
+  public TrialRows(SourceDatabases databases, ReplayerContext context) {
+    this.databases = databases;
+    this.context = context;
+  }
+
+  /**
+   * Reads rows. It may ignore the query's order and limit together.
+   *
+   * @throws ByssusException INVALID_REQUEST if the budget is exceeded
+   */
+  public Map<RowKey, ByteString> read(TableInput table, RowQuery query) throws IOException {
+    Optional<Map<RowKey, ByteString>> selected = select(table, query);
+    if (selected.isPresent()) {
+      return selected.get();
+    }
+    if (!searched.containsKey(table)) {
+      searched.put(table, select(table, RowQuery.first(MAX_SEARCHED + 1)).orElseThrow());
+      if (searched.get(table).size() > MAX_SEARCHED) {
+        warnings.add(
+            String.format(
+                Locale.ROOT,
+                "the results may lack rows of %s: it has no key on %s, so only its first %,d rows"
+                    + " were searched",
+                table,
+                query.columns(),
+                MAX_SEARCHED));
+      }
+    }
+    Set<List<String>> wanted =
+        query.values().stream().map(TrialRows::loose).collect(Collectors.toSet());
+    Map<RowKey, ByteString> found = new LinkedHashMap<>(searched.get(table));
+    found
+        .values()
+        .removeIf(
+            row ->
+                texts(row, query.columns(), ValueType.Row.UNTYPED)
+                    .map(TrialRows::loose)
+                    .filter(wanted::contains)
+                    .isEmpty());
+    return found;
+  }
+
+  /** Makes equal numbers equal texts. The caller compares the values exactly afterwards. */
+  private static List<String> loose(List<String> texts) {
+    return texts.stream().map(text -> Values.key(text.stripTrailing(), ValueType.DECIMAL)).toList();
+  }
+
+  private Optional<Map<RowKey, ByteString>> select(TableInput table, RowQuery query)
+      throws IOException {
+    if (Context.current().isCancelled()) {
+      throw new IOException("the caller has stopped waiting");
+    }
+    if (!table.isDerived() && permitted.add(table)) {
+      requireNotWithheld(table);
+    }
+    Map<RowKey, ByteString> found = new LinkedHashMap<>();
+    boolean selects =
+        sources
+            .computeIfAbsent(table.from(), name -> open(table))
+            .read(
+                table.isDerived()
+                    ? TableName.parse("namespace." + table.table().table())
+                    : table.table(),
+                query,
+                (key, row) -> {
+                  charge(table, row);
+                  // The namespace's reader has escaped a key that was escaped already.
+                  found.put(
+                      table.isDerived()
+                          ? new RowKey(RowKey.firstColumn(key.partitionKey()), key.sortKey())
+                          : key,
+                      row);
+                });
+    return Optional.of(found).filter(any -> selects);
+  }
+
+  /** Only a running capture notices that a column has received the values of a hidden one. */
+  private void requireNotWithheld(TableInput table) throws IOException {
+    ChangeSourceSpec spec = databases.specs().apply(table.from().name());
+    if (spec.masked().isEmpty() && spec.leftOut().isEmpty()) {
+      return;
+    }
+    List<PartDescription> parts =
+        context
+            .client()
+            .definitions()
+            .get(table.from().kind(), table.from().name())
+            .current()
+            .stream()
+            .flatMap(generation -> generation.parts().stream())
+            .toList();
+    for (PartDescription part : parts) {
+      if (part.part().equals(table.table().toString())
+          && part.reason().equals(Reason.TABLE_WITHHELD.name())) {
+        throw new IOException(table + " is withheld: " + part.error());
+      }
+    }
+    if (parts.stream()
+        .noneMatch(part -> part.role().equals(Role.CAPTURE.name()) && part.running())) {
+      throw new IOException(
+          table.from()
+              + " hides columns, so its rows are read only while it captures; see 'byssus"
+              + " describe'");
+    }
+  }
+
+  private void charge(TableInput table, ByteString row) {
+    rows++;
+    bytes += row.size();
+    if (rows > MAX_ROWS || bytes > (long) MAX_MEBIBYTES << 20) {
+      throw ByssusException.invalid(
+          "keys",
+          String.format(
+              Locale.ROOT,
+              "need more than %,d rows or %d MiB, the last of them from %s; try fewer keys, or one"
+                  + " with fewer related rows",
+              MAX_ROWS,
+              MAX_MEBIBYTES,
+              table));
+    }
+  }
+
+  private RowLookup open(TableInput table) {
+    String name = table.from().name();
+    ChangeSourceSpec spec =
+        table.isDerived()
+            ? Definitions.readStored(
+                "{apiVersion: byssus/v1, kind: ChangeSource, metadata: {name: %s}, spec: {namespace: %s}}"
+                    .formatted(name, table.table().table()),
+                ChangeSourceSpec.KIND)
+            : databases.specs().apply(name);
+    return Families.load().stream()
+        .filter(TableFamily.class::isInstance)
+        .flatMap(family -> ((TableFamily) family).lookup(name, spec, context).stream())
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /** The values of a row's columns for {@link RowQuery#values}; empty if one is null. */
+  public static Optional<List<String>> texts(
+      ByteString row, List<String> columns, ValueType.Row type) {
+    Map<String, Object> fields;
+    try {
+      fields = JsonValues.readExact(row.toByteArray());
+    } catch (IllegalArgumentException tooDeep) {
+      // Definitions treat such a row as one without columns.
+      return Optional.empty();
+    }
+    List<String> texts = new ArrayList<>();
+    for (String column : columns) {
+      Object value = fields.get(column);
+      if (value instanceof String text && type.field(column).kind() == ValueType.Kind.BINARY) {
+        texts.add(HexFormat.of().formatHex(Base64.getDecoder().decode(text)));
+      } else if (value instanceof BigDecimal number) {
+        texts.add(number.toPlainString());
+      } else if (value instanceof String || value instanceof Number || value instanceof Boolean) {
+        texts.add(value.toString());
+      } else {
+        return Optional.empty();
+      }
+    }
+    return Optional.of(texts);
+  }
+
+  /** Why rows may be missing. */
+  public List<String> warnings() {
+    return List.copyOf(warnings);
+  }
+
+  @Override
+  public void close() {
+    sources.values().forEach(RowLookup::close);
+  }
+}

@@ -1,0 +1,158 @@
+package io.byssus.views.run;
+
+import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
+import io.byssus.expressions.ValueType;
+import io.byssus.sinks.RowChange;
+import io.byssus.tables.RowKey;
+import io.byssus.tables.TableInput;
+import io.byssus.tables.TableRecord;
+import io.byssus.tables.flow.RowQuery;
+import io.byssus.tables.trial.TrialRows;
+import io.byssus.views.pipeline.JoinKey;
+import io.byssus.views.pipeline.RowId;
+import io.byssus.views.pipeline.RowIndexer;
+import io.byssus.views.pipeline.RowIndexer.Changes;
+import io.byssus.views.pipeline.RowState;
+import io.byssus.views.pipeline.RowStore;
+import io.byssus.views.pipeline.RowWeigher;
+import io.byssus.views.pipeline.ViewPlan;
+import io.byssus.views.spec.ViewJoin;
+import io.byssus.views.spec.ViewTable;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Mirrors in memory the rows that some documents need. It follows the joins in the sources only to
+ * find those rows; the view's own indexer and builder then join, filter and order them.
+ */
+final class TrialMirror {
+  private static final int VALUES_PER_QUERY = 100;
+
+  /** Read beyond a list's limit, because the database may order the keys of ties differently. */
+  private static final int TIES = 100;
+
+  private final ViewCatalog catalog;
+  private final ViewPlan plan;
+  private final TrialRows source;
+  private final RowWeigher weigher;
+  private final RowStore store = new MemoryRows();
+  private final RowIndexer indexer;
+
+  TrialMirror(ViewCatalog catalog, ViewPlan plan, TrialRows source, RowWeigher weigher) {
+    this.catalog = catalog;
+    this.plan = plan;
+    this.source = source;
+    this.weigher = weigher;
+    this.indexer = new RowIndexer(plan, store, documents -> {}, TrialRows.MAX_ROWS);
+  }
+
+  RowStore store() {
+    return store;
+  }
+
+  /** Reads the root rows with these keys. */
+  Map<RowKey, ByteString> roots(List<RowKey> keys) throws IOException {
+    List<String> columns = primaryKey(catalog.spec().root());
+    List<List<String>> values =
+        keys.stream()
+            .map(key -> key.columns(columns.size()))
+            .filter(texts -> texts.size() == columns.size())
+            .toList();
+    return values.isEmpty()
+        ? Map.of()
+        : read(catalog.spec().root(), new RowQuery(columns, values, List.of(), false, keys.size()));
+  }
+
+  /** Reads the first root rows. */
+  Map<RowKey, ByteString> firstRoots(int limit) throws IOException {
+    return read(catalog.spec().root(), RowQuery.first(limit));
+  }
+
+  /** Reads everything that is joined to root rows. */
+  void join(Collection<ByteString> roots) throws IOException {
+    join(catalog.spec().root(), roots, catalog.spec().joins(), plan.layout().joins().iterator());
+  }
+
+  private void join(
+      ViewTable above, Collection<ByteString> rows, List<ViewJoin> joins, Iterator<JoinKey> keys)
+      throws IOException {
+    for (ViewJoin join : joins) {
+      List<String> named = keys.next().references();
+      List<String> referenced =
+          named.isEmpty()
+              ? primaryKey(join.many() ? above : join.table()).subList(0, join.by().size())
+              : named;
+      List<String> upper = join.many() ? referenced : join.by();
+      List<String> lower = join.many() ? join.by() : referenced;
+      List<List<String>> values =
+          rows.stream()
+              .flatMap(row -> TrialRows.texts(row, upper, type(above)).stream())
+              .distinct()
+              .toList();
+      List<String> order = sourceOrder(join);
+      int limit = order.isEmpty() ? TrialRows.MAX_ROWS + 1 : join.limit() + TIES;
+      Map<RowKey, ByteString> found = new LinkedHashMap<>();
+      for (List<List<String>> some :
+          Lists.partition(values, order.isEmpty() ? VALUES_PER_QUERY : 1)) {
+        found.putAll(
+            read(join.table(), new RowQuery(lower, some, order, join.descending(), limit)));
+      }
+      join(join.table(), found.values(), join.joins(), keys);
+    }
+  }
+
+  /** The order by which a database can apply a list's limit; empty if all rows must be read. */
+  private List<String> sourceOrder(ViewJoin join) {
+    List<String> order = new ArrayList<>(join.orderBy().stream().toList());
+    order.addAll(primaryKey(join.table()));
+    order.removeAll(join.by());
+    if (!join.many()
+        || join.limit() == ViewJoin.UNLIMITED
+        || !join.where().equals("true")
+        || order.isEmpty()
+        || join.table().isDerived()) {
+      return List.of();
+    }
+    ValueType.Kind kind = type(join.table()).field(order.get(0)).kind();
+    return kind.isNumber() || kind.isTime() ? order : List.of();
+  }
+
+  private List<String> primaryKey(ViewTable table) {
+    return catalog.tables().get(table).primaryKey();
+  }
+
+  private ValueType.Row type(ViewTable table) {
+    return plan.layout().type(table).orElseThrow().row();
+  }
+
+  /** Mirrors the rows, and returns them in that form. */
+  private Map<RowKey, ByteString> read(ViewTable table, RowQuery query) throws IOException {
+    int number = plan.tables().indexOf(table);
+    List<RowState> states = new ArrayList<>();
+    Map<RowKey, ByteString> rows = new LinkedHashMap<>();
+    for (var row : source.read(new TableInput(table.input(), table.name()), query).entrySet()) {
+      if (RowId.fits(row.getKey())) {
+        var change =
+            new RowChange(
+                row.getKey(),
+                new TableRecord.Written(row.getKey(), row.getValue(), Optional.empty()),
+                0,
+                ByteString.EMPTY,
+                0);
+        RowState state = RowTarget.state(number, change, table.isDerived());
+        states.add(state);
+        rows.put(row.getKey(), state.json().orElseThrow());
+      }
+    }
+    var changes = new Changes(states, List.of(), true);
+    indexer.index(List.of(weigher.weighs(number) ? weigher.weigh(number, changes) : changes));
+    return rows;
+  }
+}

@@ -1,0 +1,185 @@
+package io.byssus.views.run;
+
+import com.google.protobuf.ByteString;
+import io.byssus.client.views.DocumentFunction;
+import io.byssus.definitions.DefinitionName;
+import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.definitions.family.TrialTask;
+import io.byssus.model.Limits;
+import io.byssus.proto.definitions.v1.TrialResult;
+import io.byssus.proto.definitions.v1.TryDefinitionResponse;
+import io.byssus.tables.ChangeSourceSpec;
+import io.byssus.tables.RowKey;
+import io.byssus.tables.SourceDatabases;
+import io.byssus.tables.SourceWeights;
+import io.byssus.tables.trial.TrialRows;
+import io.byssus.tables.types.TypeAgreement;
+import io.byssus.views.pipeline.DocumentBuilder;
+import io.byssus.views.pipeline.DocumentTemplate;
+import io.byssus.views.pipeline.RowWeigher;
+import io.byssus.views.pipeline.ViewLayout;
+import io.byssus.views.pipeline.ViewPlan;
+import io.byssus.views.spec.ViewSpec;
+import java.io.IOException;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Checks a view against its tables as a first build does, and builds a few of its documents. */
+public final class ViewTrial {
+  private static final int SAMPLES = 3;
+
+  /** Without keys, so many root rows are read, and so many of them joined, to find documents. */
+  private static final int MAX_ROOTS = 1_000;
+
+  private static final int MAX_JOINED = 50;
+
+  private static final int MAX_RESPONSE_BYTES = 2 << 20;
+  private static final int MAX_FAILURES = 20;
+  private static final int MAX_FAILURE_LENGTH = 500;
+
+  private final ViewPlan plan;
+  private final TrialMirror mirror;
+  private final DocumentBuilder builder;
+  private final Set<String> failures = new LinkedHashSet<>();
+  private final TryDefinitionResponse.Builder response = TryDefinitionResponse.newBuilder();
+  private long responseBytes;
+
+  private ViewTrial(ViewPlan plan, TrialMirror mirror, DocumentTemplate template) {
+    this.plan = plan;
+    this.mirror = mirror;
+    this.builder = new DocumentBuilder(plan, mirror.store(), template);
+    template.reportTo(failures::add);
+  }
+
+  /** See {@link io.byssus.definitions.family.Family#trial}. */
+  public static TryDefinitionResponse run(TrialTask task, ReplayerContext context)
+      throws IOException {
+    var spec = (ViewSpec) task.generation().spec();
+    var types = new TypeAgreement(task.generation(), context);
+    var databases =
+        new SourceDatabases(name -> source(name, types.databases(), task), context.secrets());
+    ViewCatalog catalog = ViewCatalog.read(spec, databases);
+    ViewLayout layout =
+        catalog.layout(task.yaml(), context.format().getAsInt(), catalog.types(types::results));
+    if (task.checkOnly()) {
+      return TryDefinitionResponse.getDefaultInstance();
+    }
+    var plan = new ViewPlan(spec, layout);
+    var function =
+        spec.function().map(name -> context.classes().create(DocumentFunction.class, name));
+    try (var rows = new TrialRows(databases, context);
+        var weights = new SourceWeights(databases)) {
+      var mirror = new TrialMirror(catalog, plan, rows, new RowWeigher(plan, weights::of));
+      var trial = new ViewTrial(plan, mirror, new DocumentTemplate(spec, function, layout));
+      if (task.keys().isEmpty()) {
+        trial.sample();
+      } else {
+        trial.build(
+            task.keys().stream()
+                .map(key -> new RowKey(key.getPartitionKey(), key.getSortKey()))
+                .toList());
+      }
+      return trial
+          .response
+          .addAllWarnings(catalog.warnings(layout))
+          .addAllWarnings(rows.warnings())
+          .build();
+    }
+  }
+
+  /** A source that is changed together with the view may capture other tables and columns. */
+  private static ChangeSourceSpec source(String name, SourceDatabases running, TrialTask task) {
+    ChangeSourceSpec stored = running.specs().apply(name);
+    var definition = new DefinitionName(ChangeSourceSpec.KIND.name(), name);
+    var next = (ChangeSourceSpec) task.newInputs().getOrDefault(definition, stored);
+    if (!next.origin().equals(stored.origin())) {
+      throw new IllegalStateException(definition + " is not running with its new connection yet");
+    }
+    return next;
+  }
+
+  private void build(List<RowKey> keys) throws IOException {
+    Map<RowKey, ByteString> roots = mirror.roots(keys);
+    for (RowKey key : keys) {
+      add(build(key, Optional.ofNullable(roots.get(key))));
+    }
+  }
+
+  private void sample() throws IOException {
+    Set<RowKey> seen = new LinkedHashSet<>();
+    int joined = 0;
+    for (int limit : List.of(SAMPLES, MAX_ROOTS)) {
+      for (var root : mirror.firstRoots(limit).entrySet()) {
+        if (response.getResultsCount() < SAMPLES
+            && joined < MAX_JOINED
+            && seen.add(root.getKey())) {
+          joined += plan.selects(root.getValue()) ? 1 : 0;
+          TrialResult.Builder result = build(root.getKey(), Optional.of(root.getValue()));
+          if (result.getBytes() > 0 || result.getFailuresCount() > 0) {
+            add(result);
+          }
+        }
+      }
+      if (response.getResultsCount() == SAMPLES || seen.size() < limit) {
+        break;
+      }
+    }
+    if (response.getResultsCount() == 0) {
+      response.addWarnings(
+          seen.isEmpty()
+              ? "the view's table has no rows"
+              : String.format(
+                  Locale.ROOT,
+                  "none of the first %,d rows has a document; name a key",
+                  seen.size()));
+    }
+  }
+
+  private TrialResult.Builder build(RowKey key, Optional<ByteString> root) throws IOException {
+    TrialResult.Builder result = TrialResult.newBuilder();
+    result.getKeyBuilder().setPartitionKey(key.partitionKey()).setSortKey(key.sortKey());
+    if (root.isEmpty()) {
+      return result.setOmitted("the view's table has no row with this key");
+    }
+    failures.clear();
+    long filterFailures = plan.filterFailures();
+    Optional<byte[]> document = Optional.empty();
+    boolean selected = plan.selects(root.get());
+    if (selected) {
+      mirror.join(List.of(root.get()));
+      document = builder.build(List.of(key)).get(key);
+    }
+    if (plan.filterFailures() > filterFailures) {
+      failures.add(plan.filterProblem());
+    }
+    failures.stream()
+        .limit(MAX_FAILURES)
+        .map(
+            text ->
+                text.length() > MAX_FAILURE_LENGTH
+                    ? text.substring(0, MAX_FAILURE_LENGTH) + "…"
+                    : text)
+        .forEach(result::addFailures);
+    return document
+        .map(json -> result.setBytes(json.length).setJsonBytes(ByteString.copyFrom(json)))
+        .orElseGet(
+            () -> result.setOmitted((selected ? "'having'" : "'where'") + " excludes the row"));
+  }
+
+  private void add(TrialResult.Builder result) {
+    if (result.getBytes() > Limits.MAX_VALUE_BYTES) {
+      result
+          .clearJson()
+          .setOmitted("the document exceeds 1 MiB, so an error would be served instead");
+    } else if (responseBytes + result.getBytes() > MAX_RESPONSE_BYTES) {
+      result.clearJson().setOmitted("the response is full; try this key alone");
+    } else {
+      responseBytes += result.getBytes();
+    }
+    response.addResults(result);
+  }
+}
