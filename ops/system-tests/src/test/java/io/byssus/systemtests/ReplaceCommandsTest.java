@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.byssus.client.ByssusClient;
 import io.byssus.client.ByssusClientException;
+import io.byssus.client.Consistency;
 import io.byssus.client.Key;
 import io.byssus.client.Namespace;
 import io.byssus.client.NamespaceLoad;
@@ -17,8 +18,10 @@ import io.byssus.client.ReadOptions;
 import io.byssus.client.Scan;
 import io.byssus.client.ScanAll;
 import io.byssus.client.ScanAllCursor;
+import io.byssus.client.WriteOptions;
 import io.byssus.client.WriterOptions;
 import io.byssus.client.access.AccessLevel;
+import io.byssus.client.admin.ConflictRule;
 import io.byssus.client.admin.NamespaceDescription;
 import io.byssus.client.admin.NamespaceSettings;
 import io.byssus.model.ErrorCode;
@@ -30,6 +33,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -209,6 +215,54 @@ final class ReplaceCommandsTest {
   }
 
   /** Runs a command with CSV rows on its standard input, and checks its exit code and output. */
+  @Test
+  void deleteOlderLeavesTheFileAndEveryNewerWrite() throws Exception {
+    admin
+        .admin()
+        .createNamespace(NamespaceSettings.of("features").withConflictRule(ConflictRule.VERSION));
+    Namespace features = admin.namespace("features");
+    String command = "import --namespace features --value value --delete-older --version ";
+    byssus(0, "0 records below version 9 deleted", rows(0, 3_000, "old"), command + 9);
+    features.delete(Key.of("k1"), WriteOptions.defaults().withVersion(11));
+    byssus(1, "not deleted: the input has 0 records", "", command + 10);
+    byssus(1, "one common version", "k2,1\nk3,2\n", command + "value");
+    byssus(
+        1,
+        "1 row was rejected",
+        "k2,new\n,3\n",
+        command + "10 --force --rejected " + folder.resolve("bad"));
+
+    Map<String, String> expected = new TreeMap<>();
+    IntStream.range(0, 1_000).forEach(i -> expected.put("k" + i, "new"));
+    expected.remove("k1");
+    // The stream overwrites rows of the file, and older records while they are deleted.
+    var imported =
+        CompletableFuture.runAsync(
+            () -> byssus(0, "below version 10 deleted", rows(0, 1_000, "new"), command + 10));
+    for (int i = 0; i < 50 || !imported.isDone(); i++) {
+      String key = "k" + (2 + i * 37 % 3_500);
+      features.put(Key.of(key), "streamed", WriteOptions.defaults().withVersion(11));
+      expected.put(key, "streamed");
+    }
+    imported.join();
+    Map<String, String> found = new TreeMap<>();
+    try (ScanAllCursor all =
+        features.scanAll(
+            ScanAll.defaults(), ReadOptions.defaults().withConsistency(Consistency.LINEARIZABLE))) {
+      all.forEach(record -> found.put(record.key().partitionKeyUtf8(), record.valueUtf8()));
+    }
+    assertEquals(expected, found);
+
+    admin.admin().createNamespace("unversioned");
+    byssus(2, "use --replace", "a,1\n", "import --namespace unversioned --delete-older");
+  }
+
+  private static String rows(int from, int to, String value) {
+    return IntStream.range(from, to)
+        .mapToObj(i -> "k" + i + "," + value + "\n")
+        .collect(Collectors.joining());
+  }
+
   private static void byssus(int exit, String expected, String rows, String words) {
     List<String> all = new ArrayList<>(List.of(words.split(" ")));
     all.addAll(List.of("--endpoint", cluster.cluster().endpoint(), "--timeout", "1m"));

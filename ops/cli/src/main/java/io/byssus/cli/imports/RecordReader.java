@@ -1,6 +1,8 @@
 package io.byssus.cli.imports;
 
 import java.io.IOException;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -10,6 +12,7 @@ public final class RecordReader {
   private final RecordMapping mapping;
   private final Optional<RejectedRows> rejected;
   private final RepeatedKeys repeated = new RepeatedKeys();
+  private final Set<Long> versions = new LinkedHashSet<>();
 
   RecordReader(RowReader rows, RecordMapping mapping, Optional<RejectedRows> rejected) {
     this.rows = rows;
@@ -34,6 +37,9 @@ public final class RecordReader {
         row = next.get();
         ImportedRecord record = mapping.record(row);
         repeated.add(record);
+        if (versions.size() < 2) {
+          record.version().ifPresent(versions::add);
+        }
         return Optional.of(record);
       } catch (BadRowException e) {
         if (rejected.isEmpty()) {
@@ -52,6 +58,11 @@ public final class RecordReader {
   /** The columns that the user names and no row had. */
   public Set<String> unseenColumns() {
     return mapping.unseen();
+  }
+
+  /** The first two distinct versions of the records so far. */
+  public List<Long> versions() {
+    return List.copyOf(versions);
   }
 
   /** The rows whose key an earlier row had. */

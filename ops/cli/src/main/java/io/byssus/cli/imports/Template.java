@@ -1,5 +1,7 @@
 package io.byssus.cli.imports;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,6 +61,15 @@ public final class Template {
     }
     add(parts, plain, literals);
     return new Template(text, parts);
+  }
+
+  /**
+   * Returns a template that gives this text for every row if it is a number, and otherwise this.
+   */
+  public Template orNumber() {
+    return text.matches("[0-9]+")
+        ? new Template(text, List.of(new Part(text.getBytes(UTF_8), null)))
+        : this;
   }
 
   /** The field of this name, whatever is in the name. */

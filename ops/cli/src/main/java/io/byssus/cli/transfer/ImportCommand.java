@@ -21,6 +21,7 @@ import io.byssus.client.NamespaceNotFoundException;
 import io.byssus.client.OperationOptions;
 import io.byssus.client.Session;
 import io.byssus.client.WriterOptions;
+import io.byssus.client.admin.ConflictRule;
 import io.byssus.client.admin.NamespaceDescription;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
@@ -118,6 +119,9 @@ public final class ImportCommand extends Subcommand {
   @Override
   public Integer call() throws IOException {
     replace.validate(spec.commandLine(), rejected != null, ifAbsent);
+    if (replace.deletesOlder()) {
+      source.allowConstantVersion();
+    }
     try (ImportInput input = source.open(streams)) {
       streams.err().println(source.name() + ": " + input.description());
       if (rejected == null) {
@@ -136,7 +140,7 @@ public final class ImportCommand extends Subcommand {
                 + TransferProgress.number(file.count())
                 + "; they are in "
                 + rejected);
-        return replace.replaces() ? exit : ExitCodes.FAILED;
+        return replace.replaces() || replace.deletesOlder() ? exit : ExitCodes.FAILED;
       } catch (FileAlreadyExistsException e) {
         streams.report(rejected + " exists already; --force replaces it");
         return ExitCodes.CONFLICT;
@@ -166,11 +170,14 @@ public final class ImportCommand extends Subcommand {
     ImportRun.reportUnseen(records, streams.err());
     ImportRun.reportRepeated(records, streams.err());
     Optional<String> objection =
-        replace.replaces()
+        replace.replaces() || replace.deletesOlder()
             ? replace.objection(records, count, badCount.getAsLong())
             : Optional.empty();
-    objection.ifPresent(
-        why -> streams.report("namespace " + namespace + " would not be replaced: " + why));
+    String refused =
+        replace.replaces()
+            ? "namespace " + namespace + " would not be replaced: "
+            : "older records would not be deleted: ";
+    objection.ifPresent(why -> streams.report(refused + why));
     return objection.isPresent() ? ExitCodes.FAILED : ExitCodes.OK;
   }
 
@@ -180,8 +187,16 @@ public final class ImportCommand extends Subcommand {
     try (ByssusClient client = connection.open()) {
       NamespaceDescription named = describe(client);
       if (!replace.replaces()) {
-        write(client, named, input.records(Optional.of(named.conflictRule()), bad), session);
-        return ExitCodes.OK;
+        if (replace.deletesOlder() && named.conflictRule() != ConflictRule.VERSION) {
+          throw usage(
+              "--delete-older needs a namespace with the conflict rule 'version'; use --replace");
+        }
+        RecordReader records = input.records(Optional.of(named.conflictRule()), bad);
+        long count = write(client, named, records, session);
+        return replace.deletesOlder()
+            ? deleteOlder(
+                client, records, replace.objection(records, count, badCount.getAsLong()), session)
+            : ExitCodes.OK;
       }
       LoadOptions options = replace.loadOptions(source.bytes(), ifAbsent, streams.err());
       return new ReplaceRun(client, namespace, options, resumeFile(), streams.err())
@@ -206,13 +221,31 @@ public final class ImportCommand extends Subcommand {
     var progress = new TransferProgress(streams.err(), System::nanoTime);
     var run =
         new ImportRun(client, target, resumeFile(), progress, streams.err(), replace.replaces());
-    WriterOptions options =
-        WRITES
-            .withSession(session)
-            .withWaitForDiskSpace(why -> streams.err().println("waiting: " + why));
-    long count = run.write(records, options, this::terms, source::part);
+    long count = run.write(records, writes(session), this::terms, source::part);
     sessionFile.save(session);
     return count;
+  }
+
+  private WriterOptions writes(Session session) {
+    return WRITES
+        .withSession(session)
+        .withWaitForDiskSpace(why -> streams.err().println("waiting: " + why));
+  }
+
+  private int deleteOlder(
+      ByssusClient client, RecordReader records, Optional<String> objection, Session session)
+      throws IOException {
+    if (objection.isPresent()) {
+      streams.report("older records were not deleted: " + objection.get());
+      return ExitCodes.FAILED;
+    }
+    var progress = new TransferProgress(streams.err(), System::nanoTime);
+    long version = records.versions().get(0);
+    long older =
+        OlderRecords.delete(client.namespace(namespace), version, writes(session), progress);
+    progress.done(older, "below version " + Long.toUnsignedString(version) + " deleted");
+    sessionFile.save(session);
+    return ExitCodes.OK;
   }
 
   private Optional<ResumeFile> resumeFile() {

@@ -180,6 +180,11 @@ final class ImportSource {
         : (counted.count >> 20) + " MiB read";
   }
 
+  /** Reads a {@code --version} that is a number as the version of all rows, not as a column. */
+  void allowConstantVersion() {
+    version = version == null ? null : version.orNumber();
+  }
+
   private ColumnOptions record() {
     boolean list = value != null && value.indexOf('{') < 0 && value.indexOf(',') >= 0;
     return new ColumnOptions(

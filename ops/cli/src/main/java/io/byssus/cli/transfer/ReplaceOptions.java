@@ -23,17 +23,27 @@ final class ReplaceOptions {
   private boolean replace;
 
   @Option(
+      names = "--delete-older",
+      description =
+          "After the import, delete the records whose version is lower than that of the input. For"
+              + " a namespace with the conflict rule 'version' that also receives other writes. All"
+              + " rows need the same version; --version can then be a number.")
+  private boolean deleteOlder;
+
+  @Option(
       names = "--min-records",
       paramLabel = "N",
-      description = "With --replace: keep the old records if the input has fewer. Default: 1")
+      description =
+          "With --replace or --delete-older: keep the old records if the input has fewer. Default:"
+              + " 1")
   private Long minRecords;
 
   @Option(
       names = "--max-rejected",
       paramLabel = "N",
       description =
-          "With --replace and --rejected: keep the old records if more rows are rejected."
-              + " Default: 0")
+          "With --replace or --delete-older, and --rejected: keep the old records if more rows are"
+              + " rejected. Default: 0")
   private Long maxRejected;
 
   @Option(
@@ -66,6 +76,10 @@ final class ReplaceOptions {
     return new LoadOptions(path, inputBytes, directory, err::println);
   }
 
+  boolean deletesOlder() {
+    return deleteOlder;
+  }
+
   boolean replaces() {
     return replace;
   }
@@ -84,8 +98,13 @@ final class ReplaceOptions {
     if (conditional && "files".equals(via)) {
       throw new ParameterException(command, "--if-absent cannot be combined with --via files");
     }
-    if (!replace && (minRecords != null || maxRejected != null)) {
-      throw new ParameterException(command, "--min-records and --max-rejected require --replace");
+    if (deleteOlder && (replace || conditional)) {
+      throw new ParameterException(
+          command, "--delete-older cannot be combined with --replace or --if-absent");
+    }
+    if (!replace && !deleteOlder && (minRecords != null || maxRejected != null)) {
+      throw new ParameterException(
+          command, "--min-records and --max-rejected require --replace or --delete-older");
     }
     if (maxRejected != null && !skipsRows) {
       throw new ParameterException(command, "--max-rejected requires --rejected FILE");
@@ -113,6 +132,10 @@ final class ReplaceOptions {
       return Optional.of(
           "the input has %s, and --min-records is %d. Check the input, or lower that limit"
               .formatted(TransferProgress.records(records), minRecords()));
+    }
+    if (deleteOlder && input.versions().size() != 1) {
+      return Optional.of(
+          "the rows do not have one common version. Give them one with --version NUMBER");
     }
     if (records > 0 && !input.unseenColumns().isEmpty()) {
       return Optional.of(
