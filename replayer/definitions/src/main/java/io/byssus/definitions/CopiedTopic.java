@@ -16,6 +16,9 @@ public record CopiedTopic(String source, String topic) {
   /** The longest name on the other cluster; the copy's name has a prefix. */
   public static final int MAX_TOPIC_LENGTH = 120;
 
+  /** The header in which a copied event has its offset on the other cluster, in decimal. */
+  public static final String OFFSET_HEADER = "byssus.offset";
+
   /** Reads {@code SOURCE/TOPIC}; empty for a topic of this cluster, whose name has no slash. */
   public static Optional<CopiedTopic> parse(String name) {
     return split(name, '/');

@@ -105,7 +105,7 @@ final class RemoteTopicsTest {
 
   private static void send(
       KafkaClients kafka, String topic, int partition, String user, int count, int bytes) {
-    byte[] event = ("{\"pad\":\"" + "x".repeat(bytes) + "\"}").getBytes(UTF_8);
+    byte[] event = ("{\"page\":\"" + "x".repeat(bytes) + "\"}").getBytes(UTF_8);
     var settings = Map.of("enable.idempotence", false, "max.request.size", 20_000_000);
     try (var producer = kafka.producer("test", settings)) {
       for (int i = 0; i < count; i++) {
@@ -197,13 +197,20 @@ final class RemoteTopicsTest {
             .getMessage();
     assertTrue(refusal.contains("send events to that cluster"), refusal);
 
-    client.definitions().delete("Signal", "clicks");
     client.definitions().delete(SOURCE, "web");
     try (Topics topics = local().topics("local")) {
       await()
           .until(
               () -> topics.names().stream().noneMatch(name -> name.contains("kafka-source.web")));
     }
+
+    // The new copy has other offsets, but the events keep their ids.
+    client.definitions().apply(example.replace("kafka.example.org:9093", other.address()));
+    send(other.direct(), "clicks", 1, "bob", 1, 0);
+    awaitCount("clicks", "bob", 1);
+    assertEquals(
+        List.of("1-2"),
+        client.signals().latest("clicks", "ada", 9).stream().map(Signal::id).toList());
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.byssus.definitions.CopiedTopic;
 import io.byssus.definitions.family.CopyProgress;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.remote.CopyWarnings.Cause;
+import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.util.HashMap;
 import java.util.List;
@@ -273,6 +274,10 @@ final class TopicCopy {
       carry(partition, event.offset() + 1);
       return;
     }
+    headers.add(
+        CopiedTopic.OFFSET_HEADER,
+        Long.toString(event.offset()).getBytes(StandardCharsets.UTF_8),
+        BYTES);
     carried.put(partition, event.offset() + 1);
     task.output.accept(
         new SourceRecord(

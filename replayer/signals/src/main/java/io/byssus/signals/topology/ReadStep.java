@@ -1,5 +1,6 @@
 package io.byssus.signals.topology;
 
+import io.byssus.definitions.CopiedTopic;
 import io.byssus.events.RegistryUnavailableException;
 import io.byssus.signals.spec.AggregateSpec;
 import io.byssus.signals.spec.EventSource;
@@ -40,6 +41,7 @@ abstract class ReadStep implements Processor<byte[], byte[], byte[], Outgoing> {
   private final Collection<String> histories;
   private final EventCounts counts;
   private final Environment environment;
+  private final Optional<CopiedTopic> copied;
 
   /** If not, a record's headers are its producer's, and can have any name. */
   private final boolean followsRowStep;
@@ -57,6 +59,7 @@ abstract class ReadStep implements Processor<byte[], byte[], byte[], Outgoing> {
     this.deadLetters = plan.deadLetters();
     this.histories = plan.histories().values();
     this.counts = counts;
+    this.copied = source.copied();
     this.environment = environment;
     this.keepsVersions =
         plan.spec() instanceof AggregateSpec aggregate && aggregate.keepsVersions(source);
@@ -100,6 +103,10 @@ abstract class ReadStep implements Processor<byte[], byte[], byte[], Outgoing> {
     // The deletions of a sweep or an expiry can come from a timer, which has no topic.
     Optional<RecordMetadata> place = context.recordMetadata().filter(at -> at.topic() != null);
     boolean old = place.isPresent() && histories.contains(place.get().topic());
+    if (copied.isPresent() && place.isPresent() && !old) {
+      place = Optional.of(OriginalPlace.of(copied.get(), place.get(), read.headers()));
+      read = read.withHeaders(OriginalPlace.withoutOffset(read.headers()));
+    }
     long timeMs =
         readsResults ? ComputedTime.of(read.headers(), read.timestamp()) : read.timestamp();
     // Kafka compacts results by their age, and refuses timestamps in the future.
