@@ -99,6 +99,13 @@ final class SuggestTest {
       byssus(0, second + " --leave-out firm.keyless.person_id", "");
       assertTrue(errors.contains("tagged is excluded: it may be a copy"), errors);
 
+      String needed = byssus(0, second + " --view staff --only-views", "");
+      assertTrue(
+          needed.contains("tables:\n    - firm.staff\n    - \"firm.tag: #1\"\n    - firm.tagged\n"),
+          needed);
+      assertFalse(
+          (needed + errors).matches("(?s).*(keyless|resets|--only-views).*"), needed + errors);
+
       mariaDb.execute(
           "CREATE USER narrow IDENTIFIED BY '" + EmbeddedMariaDb.CAPTURE_PASSWORD + "'",
           "GRANT RELOAD, SHOW DATABASES, REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO narrow",

@@ -24,14 +24,16 @@ record LikelySecrets(List<String> masked, List<String> leftOut, List<String> key
       Pattern.compile(
           ".*(password|passwd|passphrase|secret|token|credential|card_?number|(backup|recovery)_?code"
               + "|cookie|webhook_?(url|link)"
-              + "|(api|auth|private|secret|access|signing|encryption|activation|session|twofa|mfa|t?otp)_?key"
-              + "|(^|_)(pass|pwd|salt|ssn|cvv|iban|t?otp))s?(_?(hash|digest|data|enc|encrypted|ciphertext))?");
+              + "|(api|auth|private|secret|access|signing|encryption|activation|session|twofa|mfa|t?otp|hmac|master|client|consumer|crypto|licen[cs]e|reset|unlock|verification|confirmation|webhook|stream)_?key"
+              + "|(auth|authorization|verification|confirmation|reset|t?otp)_?code|(t?otp|mfa)_?seed|security_?answer"
+              + "|(^|_)(pass|pwd|salt|ssn|cvv|iban|t?otp|hmac|jwt))s?"
+              + "(_?(hash|hashed|digest|data|enc|encrypted|ciphertext|value|new|old|current|previous|te?mp|v?\\d{1,2})){0,3}");
 
   private static final Set<Kind> HARMLESS = EnumSet.of(Kind.BOOLEAN, Kind.DATETIME, Kind.TIMESTAMP);
 
   static boolean isSecret(String column, Kind kind) {
     String words = column.replaceAll("(?<=[a-z])(?=[A-Z])|[ -]", "_").toLowerCase(Locale.ROOT);
-    boolean counter = kind == Kind.INTEGER && words.endsWith("tokens");
+    boolean counter = kind == Kind.INTEGER && words.contains("tokens");
     return !counter && !HARMLESS.contains(kind) && NAME.matcher(words).matches();
   }
 

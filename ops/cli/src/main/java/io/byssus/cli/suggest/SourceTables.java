@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Chooses the tables of a suggested change source, and the columns that it hides. */
@@ -26,10 +25,10 @@ final class SourceTables {
 
   private final TableSelection requested;
   private final DatabaseCheck check;
-  private final Consumer<String> notes;
+  private final Notes notes;
   private final Set<TableName> excluded;
 
-  SourceTables(TableSelection requested, DatabaseCheck check, Consumer<String> notes) {
+  SourceTables(TableSelection requested, DatabaseCheck check, Notes notes) {
     this.requested = requested;
     this.check = check;
     this.notes = notes;
@@ -86,7 +85,7 @@ final class SourceTables {
     TableSelection selection = withExclusions();
     for (TableName table : check.tables().values()) {
       if (selection.excludes(table) && tables.remove(table.toString()) != null) {
-        notes.accept(table + " is excluded: the entry of another table in 'exclude' matches it");
+        notes.exclude(table.toString(), "the entry of another table in 'exclude' matches it");
       }
     }
     return tables;
@@ -95,9 +94,9 @@ final class SourceTables {
   /** Returns a selection that captures the result of {@link #read} and hides its likely secrets. */
   TableSelection select(SortedMap<String, Table> tables) {
     LikelySecrets secrets = LikelySecrets.of(tables);
-    note("likely secrets, which are masked", secrets.masked());
-    note("likely secrets, which are left out", secrets.leftOut());
-    note(
+    notes.list("likely secrets, which are masked", secrets.masked());
+    notes.list("likely secrets, which are left out", secrets.leftOut());
+    notes.list(
         "likely secrets that stay readable because they are keys; exclude their tables if"
             + " necessary",
         secrets.keys());
@@ -109,7 +108,7 @@ final class SourceTables {
             secrets.masked());
     // A column that has the name of a likely secret is visible only if it is a key or harmless.
     List<String> named = withheld(hiding).stream().map(TableName::toString).sorted().toList();
-    note(
+    notes.list(
         "captured although they resemble tables with hidden columns; exclude them if they are"
             + " copies",
         named);
@@ -127,7 +126,7 @@ final class SourceTables {
   }
 
   private void exclude(TableName table, String reason) {
-    notes.accept(table + " is excluded: " + reason);
+    notes.exclude(table.toString(), reason);
     excluded.add(table);
   }
 
@@ -145,11 +144,5 @@ final class SourceTables {
 
   private static List<String> concat(List<String> first, List<String> second) {
     return Stream.concat(first.stream(), second.stream()).toList();
-  }
-
-  private void note(String text, List<String> names) {
-    if (!names.isEmpty()) {
-      notes.accept(text + ": " + String.join(", ", names));
-    }
   }
 }

@@ -80,6 +80,12 @@ public final class SuggestCommand extends Subcommand {
           "Add a view of this table, whose joins follow the foreign keys. May be repeated.")
   private List<String> views = List.of();
 
+  @Option(names = "--only-views", description = "Capture only the tables that the views read.")
+  private boolean onlyViews;
+
+  @Option(names = "--all-warnings", description = "Do not shorten the warnings.")
+  private boolean allWarnings;
+
   @Option(
       names = "--tables",
       paramLabel = "PATTERN",
@@ -121,34 +127,29 @@ public final class SuggestCommand extends Subcommand {
     DatabaseUrl url = DatabaseUrl.parse(location);
     String source = name == null ? Suggestion.name(url.database(), "database") : name;
     String all = url.isPostgres() ? "*.*" : url.database() + ".*";
-    var requested =
-        new TableSelection(
-            patterns.isEmpty() ? List.of(all) : patterns, List.of(), leftOut, List.of());
-    ChangeSourceSpec capture = parse(writeSource(source, url, requested));
-    secrets.put(url.passwordFile(), DatabasePassword.of(url));
-
-    DatabaseCheck check = ChangeSourceConfig.check(source, capture, secrets::get);
-    report(check);
-    var choice = new SourceTables(requested, check, streams::report);
-    SortedMap<String, Table> tables = new TreeMap<>();
-    if (check.problems().isEmpty()) {
-      // Capture only warns, but a pipe to apply would copy the values before the user can react.
-      List<String> unknown = choice.unknownColumns();
-      if (!unknown.isEmpty()) {
-        throw usage(
-            "--leave-out matches no column: %s; correct or remove it"
-                .formatted(String.join(", ", unknown)));
-      }
-      try (Catalog catalog = capture.origin().catalog(secrets::get)) {
-        tables = choice.read(catalog);
-      }
+    if (onlyViews && views.isEmpty()) {
+      throw usage("--only-views needs at least one --view");
     }
-    if (tables.isEmpty()) {
+    Schema schema = read(source, url, patterns.isEmpty() ? List.of(all) : patterns, true);
+    if (onlyViews && !schema.tables.isEmpty()) {
+      var whole = new Suggestion(source, schema.tables, new DefinitionWriter(), schema.notes);
+      // Checked again, so that the other tables cause no warnings.
+      schema = read(source, url, List.copyOf(whole.neededBy(views)), false);
+    }
+    if (schema.tables.isEmpty()) {
+      schema.notes.lines().forEach(this::report);
+      schema.check.problems().forEach(this::report);
       streams.report("no definitions were printed; correct this, and run the command again");
-      return check.unreachable().isPresent() ? ExitCodes.UNAVAILABLE : ExitCodes.USAGE;
+      return schema.check.unreachable().isPresent() ? ExitCodes.UNAVAILABLE : ExitCodes.USAGE;
     }
-    DefinitionWriter yaml = writeSource(source, url, choice.select(tables));
-    String definitions = new Suggestion(source, tables, yaml, streams::report).write(views);
+    DefinitionWriter yaml = writeSource(source, url, schema.choice.select(schema.tables));
+    String definitions;
+    try {
+      definitions = new Suggestion(source, schema.tables, yaml, schema.notes).write(views);
+    } finally {
+      // They can explain why a view's table is not captured.
+      schema.notes.lines().forEach(this::report);
+    }
     // Before the output, because its reader may apply it at once.
     saveSecrets(url);
     streams.out().print(definitions);
@@ -156,18 +157,36 @@ public final class SuggestCommand extends Subcommand {
     return ExitCodes.OK;
   }
 
-  private void report(DatabaseCheck check) {
-    Map<String, String> byReason = new TreeMap<>();
-    check
-        .leftOut()
-        .forEach(
-            (table, reason) ->
-                byReason.merge(reason, table.toString(), (some, more) -> some + ", " + more));
-    byReason.forEach(
-        (reason, tables) ->
-            report((tables.contains(", ") ? "each of " : "") + tables + " is excluded: " + reason));
-    check.warnings().forEach(this::report);
-    check.problems().forEach(this::report);
+  /** What was found in the database. It has no tables if the check has found a problem. */
+  private record Schema(
+      DatabaseCheck check, SourceTables choice, SortedMap<String, Table> tables, Notes notes) {}
+
+  /** If {@code first}, the selection is the user's. */
+  private Schema read(String source, DatabaseUrl url, List<String> selected, boolean first)
+      throws IOException, InterruptedException {
+    var requested = new TableSelection(selected, List.of(), leftOut, List.of());
+    ChangeSourceSpec capture = parse(writeSource(source, url, requested));
+    if (first) {
+      secrets.put(url.passwordFile(), DatabasePassword.of(url));
+    }
+    DatabaseCheck check = ChangeSourceConfig.check(source, capture, secrets::get);
+    var notes = new Notes(allWarnings);
+    check.leftOut().forEach((table, reason) -> notes.exclude(table.toString(), reason));
+    check.warnings().forEach(notes::detail);
+    var choice = new SourceTables(requested, check, notes);
+    if (!check.problems().isEmpty()) {
+      return new Schema(check, choice, new TreeMap<>(), notes);
+    }
+    // Capture only warns, but a pipe to apply would copy the values before the user can react.
+    List<String> unknown = first ? choice.unknownColumns() : List.of();
+    if (!unknown.isEmpty()) {
+      throw usage(
+          "--leave-out matches no column: %s; correct or remove it"
+              .formatted(String.join(", ", unknown)));
+    }
+    try (Catalog catalog = capture.origin().catalog(secrets::get)) {
+      return new Schema(check, choice, choice.read(catalog), notes);
+    }
   }
 
   private void report(String finding) {

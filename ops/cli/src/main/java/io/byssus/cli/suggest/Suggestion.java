@@ -1,7 +1,9 @@
 package io.byssus.cli.suggest;
 
+import io.byssus.definitions.yaml.Definitions;
 import io.byssus.model.ByssusException;
 import io.byssus.model.NamespaceNames;
+import io.byssus.runtime.config.ConfigException;
 import io.byssus.runtime.config.Spelling;
 import io.byssus.sinks.NameTemplate;
 import io.byssus.tables.TableName;
@@ -13,24 +15,24 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.function.Consumer;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /** The definitions for the tables of a database that capture accepts. */
 final class Suggestion {
   private static final int MAX_NAME_LENGTH = 24;
 
+  /** The namespaces that the control plane accepts for one definition. */
+  private static final int MAX_MIRRORS = 1_000;
+
   private final String source;
   private final SortedMap<String, Table> tables;
   private final DefinitionWriter yaml;
-  private final Consumer<String> notes;
+  private final Notes notes;
   private final Set<String> namespaces = new HashSet<>();
 
   /** Continues {@code yaml}, which has the change source. */
-  Suggestion(
-      String source,
-      SortedMap<String, Table> tables,
-      DefinitionWriter yaml,
-      Consumer<String> notes) {
+  Suggestion(String source, SortedMap<String, Table> tables, DefinitionWriter yaml, Notes notes) {
     this.source = source;
     this.tables = tables;
     this.yaml = yaml;
@@ -49,7 +51,38 @@ final class Suggestion {
     List<String> roots = views.stream().map(this::find).distinct().toList();
     addMirrors();
     roots.forEach(this::addView);
+    int needed = neededBy(views).size();
+    if (!views.isEmpty() && needed < tables.size()) {
+      notes.add(
+          "the source captures %d tables, but the views need only %d; --only-views leaves out the others"
+              .formatted(tables.size(), needed));
+    }
+    try {
+      Definitions.read(yaml.toString());
+    } catch (ConfigException e) {
+      notes.add(
+          "apply will refuse this output; select fewer tables or views: "
+              + e.problems().get(0).text());
+    }
     return yaml.toString();
+  }
+
+  /** The tables that the views of these tables read. */
+  SortedSet<String> neededBy(List<String> views) {
+    SortedSet<String> needed = new TreeSet<>();
+    for (String view : views) {
+      String root = find(view);
+      needed.add(root);
+      addTables(new JoinPlanner(tables, unreported -> {}).plan(root), needed);
+    }
+    return needed;
+  }
+
+  private static void addTables(List<ViewJoin> joins, Set<String> found) {
+    for (ViewJoin join : joins) {
+      found.add(join.table().table());
+      addTables(join.joins(), found);
+    }
   }
 
   private void addMirrors() {
@@ -66,13 +99,14 @@ final class Suggestion {
               : notMirrored)
           .add(table);
     }
-    if (!notMirrored.isEmpty()) {
-      notes.accept(
-          "not mirrored, because the namespace's name would be too long or taken; add sinks for"
-              + " them: "
-              + String.join(", ", notMirrored));
-    }
-    if (!mirrored.isEmpty()) {
+    notes.list(
+        "not mirrored, because the namespace's name would be too long or taken; add sinks for them",
+        notMirrored);
+    if (mirrored.size() > MAX_MIRRORS) {
+      notes.add(
+          "no sink is printed, because %d tables exceed its limit of %d mirrors; select fewer with --tables or --only-views"
+              .formatted(mirrored.size(), MAX_MIRRORS));
+    } else if (!mirrored.isEmpty()) {
       yaml.begin("Sink", source)
           .line("from: %s", source)
           .list("tables", notMirrored.isEmpty() ? List.of() : mirrored);
@@ -88,12 +122,12 @@ final class Suggestion {
     for (int number = 2; !namespaces.add(view); number++) {
       view = base + "-" + number;
     }
-    List<ViewJoin> joins = new JoinPlanner(tables, notes).plan(table);
+    List<ViewJoin> joins = new JoinPlanner(tables, notes::detail).plan(table);
     yaml.begin("View", view).line("from: %s", source).line("table: %s", table).joins("", joins);
     if (joins.isEmpty()) {
-      notes.accept("the view " + view + " has no joins; add those that have no foreign key");
+      notes.detail("the view " + view + " has no joins; add those that have no foreign key");
     } else if (joins.stream().anyMatch(ViewJoin::many)) {
-      notes.accept(
+      notes.detail(
           "each list in the view %s has at most %d rows; change 'limit' for more"
               .formatted(view, JoinPlanner.MAX_ROWS));
     }
