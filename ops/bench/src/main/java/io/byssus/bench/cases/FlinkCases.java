@@ -27,6 +27,7 @@ final class FlinkCases {
   private static final int KEYS = 10_000;
 
   private static final int HISTORY = 400_000;
+  private static final Duration COMPARE_TIMEOUT = Duration.ofMinutes(1);
 
   /** The events of a turn, for each second of its nominal length. */
   private static final int EVENTS_PER_SECOND = 75_000;
@@ -124,7 +125,7 @@ final class FlinkCases {
         double rate = super.measure(length);
         // That holds whenever Byssus has had the first turn, as it has in the first round.
         if (flow.events().count() == original.events().count()) {
-          compared += original.requireSameResults(flow);
+          compared += original.requireSameResults(flow, COMPARE_TIMEOUT);
         }
         return rate;
       }

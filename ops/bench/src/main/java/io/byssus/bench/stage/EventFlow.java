@@ -17,7 +17,6 @@ public final class EventFlow {
   private static final int AWAITED_ROWS = 200;
   private static final int COMPARED_ROWS = 10_000;
   private static final int KEYS_PER_READ = 1_000;
-  private static final Duration COMPARE_TIMEOUT = Duration.ofMinutes(1);
   private static final Duration COMPARE_INTERVAL = Duration.ofMillis(500);
 
   /**
@@ -129,16 +128,16 @@ public final class EventFlow {
    * Compares up to 10,000 rows of each namespace with those of a flow that has the same events.
    *
    * @return the number of rows
-   * @throws IllegalStateException if a row is missing or still differs after a timeout
+   * @throws IllegalStateException if a row is missing or still differs after the timeout
    */
-  public int requireSameResults(EventFlow other) throws InterruptedException {
+  public int requireSameResults(EventFlow other, Duration timeout) throws InterruptedException {
     int compared = 0;
     for (Table table : tables) {
       List<Key> differing = new ArrayList<>(sample(table, events.count(), COMPARED_ROWS));
       compared += differing.size();
       boolean equal =
           Await.until(
-              COMPARE_TIMEOUT,
+              timeout,
               COMPARE_INTERVAL,
               () -> {
                 Map<Key, String> own = read(table, differing);
