@@ -18,7 +18,7 @@ final class DuckDb implements AutoCloseable {
     execute("SET autoinstall_known_extensions = false; SET threads = 1");
   }
 
-  private void execute(String sql) throws SQLException {
+  void execute(String sql) throws SQLException {
     try (Statement statement = connection.createStatement()) {
       statement.execute(sql);
     }

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.byssus.cli.imports.ColumnOptions;
 import io.byssus.cli.imports.ImportInput;
+import io.byssus.cli.imports.InputFiles;
 import io.byssus.cli.imports.InputOptions;
 import io.byssus.cli.imports.RecordReader;
 import io.byssus.testkit.RandomRuns;
@@ -186,18 +187,18 @@ class ParquetDifferentialTest {
   }
 
   private static void assertImported(List<String> expected, Path file) throws Exception {
+    var options = new InputOptions(Optional.empty(), Optional.empty(), Optional.empty(), List.of());
     try (ImportInput input =
-        ImportInput.openParquet(
-                file,
-                new InputOptions(Optional.empty(), Optional.empty(), Optional.empty(), List.of()),
-                new ColumnOptions(
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    List.of(),
-                    Optional.empty(),
-                    Optional.empty()))
-            .orElseThrow()) {
+        ImportInput.open(
+            InputFiles.of(file, options).orElseThrow(),
+            options,
+            new ColumnOptions(
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                List.of(),
+                Optional.empty(),
+                Optional.empty()))) {
       RecordReader records = input.records(Optional.empty(), Optional.empty());
       for (String line : expected) {
         JsonNode row = JSON.readTree(line);

@@ -54,7 +54,7 @@ class ParquetImportTest {
 
   @Test
   void anIncompleteDirectoryIsRefusedBeforeTheFirstRecord() throws Exception {
-    refused("contains no Parquet files", folder);
+    refused("contains no Parquet, JSON Lines or CSV files", folder);
     byte[] valid = Files.readAllBytes(duck.write(folder.resolve("a.parquet"), "SELECT 1 AS id"));
     Path cut = Files.write(folder.resolve("b.parquet"), Arrays.copyOf(valid, valid.length / 2));
     refused(cut + " has no Parquet footer", folder);

@@ -78,7 +78,7 @@ public final class Failures implements IExecutionExceptionHandler {
       return ExitCodes.USAGE;
     }
     if (failure instanceof NoSuchFileException missing) {
-      tell(arguments, "USAGE", "there is no file " + missing.getFile());
+      tell(arguments, "USAGE", "there is no file " + missing.getMessage());
       return ExitCodes.USAGE;
     }
     if (failure instanceof ClusterFailure

@@ -17,6 +17,11 @@ public final class BadRowException extends Exception {
     this.problem = problem;
   }
 
+  /** The same problem in a later line. */
+  BadRowException movedBy(long lines) {
+    return new BadRowException(line + lines, problem);
+  }
+
   /** The same problem, with the row identified as its format identifies rows. */
   BadRowException placedIn(RowReader rows) {
     return new BadRowException(rows.place(line), line, problem);

@@ -28,6 +28,13 @@ record Columns(List<String> names) {
     return alike.size() == 1 ? Optional.of(alike.get(0)) : Optional.empty();
   }
 
+  /** These columns, followed by those of {@code more} that they lack. */
+  Columns with(List<String> more) {
+    List<String> all = new ArrayList<>(names);
+    more.stream().filter(name -> !names.contains(name)).forEach(all::add);
+    return new Columns(all);
+  }
+
   boolean has(String name) {
     return find(name).isPresent();
   }

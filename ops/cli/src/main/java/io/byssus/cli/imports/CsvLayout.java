@@ -42,12 +42,15 @@ record CsvLayout(
    * Finds the header.
    *
    * @param start of the file
+   * @param partition the columns that its folders supply
    * @throws ByssusException where no row is one
    */
-  static CsvLayout find(String start, Optional<Character> delimiter, ColumnOptions options) {
+  static CsvLayout find(
+      String start, Optional<Character> delimiter, ColumnOptions options, List<String> partition) {
     CsvLayout found =
         candidates(delimiter).stream()
-            .flatMap(candidate -> headers(rows(start, candidate), candidate, options))
+            .flatMap(candidate -> headers(rows(start, candidate), candidate))
+            .filter(layout -> options.fit(layout.columns.with(partition)))
             .min(FIRST)
             .orElseThrow(() -> missing(start, delimiter, options));
     found.checkTitles(rows(start, found.delimiter).subList(0, found.rowsBefore - 1));
@@ -75,16 +78,19 @@ record CsvLayout(
     return row.stream().filter(cell -> !cell.isBlank()).count();
   }
 
-  private static Stream<CsvLayout> headers(
-      List<List<String>> rows, char delimiter, ColumnOptions options) {
+  private static Stream<CsvLayout> headers(List<List<String>> rows, char delimiter) {
     return IntStream.range(0, rows.size())
         .mapToObj(
             row -> {
               List<String> cells = rows.get(row);
               Columns columns = new Columns(cells.stream().map(CsvLayout::name).toList());
               return new CsvLayout(delimiter, isSpaced(cells), row + 1, columns, cells);
-            })
-        .filter(layout -> options.fit(layout.columns));
+            });
+  }
+
+  /** This layout with more columns. */
+  CsvLayout with(Columns all) {
+    return new CsvLayout(delimiter, spaced, rowsBefore, all, header);
   }
 
   private static boolean isSpaced(List<String> header) {

@@ -9,6 +9,7 @@ import java.io.UncheckedIOException;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import org.apache.commons.csv.CSVException;
 import org.apache.commons.csv.CSVParser;
 import org.apache.commons.csv.CSVPrinter;
 import org.apache.commons.csv.CSVRecord;
@@ -62,6 +63,9 @@ final class CsvRows implements RowReader {
         }
         last = cells.next().toList();
       } catch (UncheckedIOException e) {
+        if (!(e.getCause() instanceof CSVException)) {
+          throw e.getCause();
+        }
         throw unreadable(line, e);
       }
       if (!CsvLayout.isBlank(last)) {
@@ -122,6 +126,15 @@ final class CsvRows implements RowReader {
   @Override
   public String badRow() {
     return print(last);
+  }
+
+  /** The cells of the row that was read last. */
+  List<String> lastCells() {
+    return last;
+  }
+
+  CsvLayout layout() {
+    return layout;
   }
 
   @Override

@@ -1,6 +1,8 @@
 package io.byssus.cli.imports;
 
 import io.byssus.client.admin.ConflictRule;
+import io.byssus.files.DataFile;
+import io.byssus.files.LocalFiles;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.parquet.ParquetFile;
@@ -10,18 +12,16 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PushbackInputStream;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 
 /** An input whose encoding, format and columns are found. */
-public final class ImportInput implements AutoCloseable {
+public final class ImportInput implements Closeable {
   /** Titles and a header have room in it. */
   private static final int START = 1 << 16;
 
@@ -50,35 +50,30 @@ public final class ImportInput implements AutoCloseable {
     stream.unread(signature);
     return isParquet(signature, options)
         ? spool(stream, options, columns)
-        : text(stream, options, columns);
+        : text(stream, "", options, columns, List.of()).orElseThrow(ImportInput::empty);
   }
 
-  /**
-   * Opens a directory or a regular file as Parquet, without copying it.
-   *
-   * @return empty if the path has another format or is a pipe; use {@link #open} then
-   */
-  public static Optional<ImportInput> openParquet(
-      Path path, InputOptions options, ColumnOptions columns) throws IOException {
-    boolean directory = Files.isDirectory(path);
-    if (directory && !options.format().map(ImportFormat.PARQUET::equals).orElse(true)) {
-      throw new ByssusException(
-          ErrorCode.INVALID_REQUEST,
-          path + " is a directory, which is supported only for Parquet; specify one file");
+  /** Opens files as one table. Parquet is read in place. */
+  public static ImportInput open(InputFiles input, InputOptions options, ColumnOptions columns)
+      throws IOException {
+    if (input.isParquet(options)) {
+      ParquetRows rows = parquetRows(input, options);
+      return new ImportInput(rows, StandardCharsets.UTF_8, rows, columns);
     }
-    if (!directory && !(Files.isRegularFile(path) && isParquet(signature(path), options))) {
-      return Optional.empty();
+    var parts = new TextParts(input, options, columns);
+    try {
+      if (!parts.openNext()) {
+        throw empty();
+      }
+      return new ImportInput(parts, parts.current().charset, new PartRows(input, parts), columns);
+    } catch (IOException | RuntimeException e) {
+      parts.close();
+      throw e;
     }
-    ParquetRows rows = parquetRows(path, options);
-    return Optional.of(new ImportInput(rows, StandardCharsets.UTF_8, rows, columns));
   }
 
-  static byte[] signature(Path path) throws IOException {
-    try (FileChannel file = FileChannel.open(path)) {
-      ByteBuffer start = ByteBuffer.allocate(ParquetFile.SIGNATURE_BYTES);
-      file.read(start, 0);
-      return Arrays.copyOf(start.array(), start.position());
-    }
+  private static ByssusException empty() {
+    return new ByssusException(ErrorCode.INVALID_REQUEST, "the input is empty");
   }
 
   private static boolean isParquet(byte[] signature, InputOptions options) {
@@ -88,7 +83,8 @@ public final class ImportInput implements AutoCloseable {
         .orElseGet(() -> ParquetFile.isParquet(signature));
   }
 
-  private static ParquetRows parquetRows(Path path, InputOptions options) throws IOException {
+  private static ParquetRows parquetRows(InputFiles input, InputOptions options)
+      throws IOException {
     if (options.encoding().isPresent()
         || options.delimiter().isPresent()
         || !options.columns().isEmpty()) {
@@ -97,7 +93,7 @@ public final class ImportInput implements AutoCloseable {
           "--encoding, --delimiter and --columns do not apply to Parquet; remove them. To store"
               + " only some columns, list them in --value");
     }
-    return new ParquetRows(path);
+    return new ParquetRows(input);
   }
 
   /** Copies a stream to a temporary file, because Parquet's metadata is at the end. */
@@ -118,7 +114,10 @@ public final class ImportInput implements AutoCloseable {
                 + "); specify a file instead of a pipe",
             e);
       }
-      ParquetRows rows = parquetRows(copy, options);
+      ParquetRows rows =
+          parquetRows(
+              new InputFiles(new LocalFiles(), List.of(DataFile.of(LocalFiles.entry(copy)))),
+              options);
       Closeable source =
           () -> {
             rows.close();
@@ -131,30 +130,43 @@ public final class ImportInput implements AutoCloseable {
     }
   }
 
-  private static ImportInput text(InputStream in, InputOptions options, ColumnOptions columns)
+  /**
+   * Opens JSON lines or CSV, and returns empty if there is no text.
+   *
+   * @param name of the file, which may indicate its codec
+   * @param partition the columns that the file's folders supply
+   */
+  static Optional<ImportInput> text(
+      InputStream in,
+      String name,
+      InputOptions options,
+      ColumnOptions columns,
+      List<String> partition)
       throws IOException {
-    InputText input = InputText.open(in, options.encoding());
+    InputText input = InputText.open(in, name, options.encoding());
     BufferedReader buffered = new BufferedReader(input.reader(), START);
     String start = start(buffered);
     String content = start.stripLeading();
-    if (content.isEmpty()) {
-      throw new ByssusException(ErrorCode.INVALID_REQUEST, "the input is empty");
+    if (content.isEmpty() && start.length() < START) {
+      buffered.close();
+      return Optional.empty();
     }
     boolean json =
         options
             .format()
             .map(ImportFormat.JSONL::equals)
-            .orElse(content.charAt(0) == '{' || content.charAt(0) == '[');
+            .orElse(content.startsWith("{") || content.startsWith("["));
     RowReader rows =
         json
             ? new JsonRows(input.reader(), buffered)
-            : new CsvRows(input.reader(), buffered, layout(start, options, columns));
-    return new ImportInput(input.reader(), input.charset(), rows, columns);
+            : new CsvRows(input.reader(), buffered, layout(start, options, columns, partition));
+    return Optional.of(new ImportInput(input.reader(), input.charset(), rows, columns));
   }
 
-  private static CsvLayout layout(String start, InputOptions options, ColumnOptions columns) {
+  private static CsvLayout layout(
+      String start, InputOptions options, ColumnOptions columns, List<String> partition) {
     return options.columns().isEmpty()
-        ? CsvLayout.find(start, options.delimiter(), columns)
+        ? CsvLayout.find(start, options.delimiter(), columns, partition)
         : CsvLayout.named(start, options.delimiter(), options.columns());
   }
 
@@ -202,7 +214,7 @@ public final class ImportInput implements AutoCloseable {
     return rows.description() + (rows instanceof ParquetRows ? "" : ", " + charset.name());
   }
 
-  /** The percentage of the rows that were read, if the format declares their number. */
+  /** The percentage that was read, if the input declares its number of rows or bytes. */
   public OptionalInt percentRead() {
     return rows.percentRead();
   }

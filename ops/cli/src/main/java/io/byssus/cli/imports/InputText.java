@@ -1,9 +1,8 @@
 package io.byssus.cli.imports;
 
+import io.byssus.files.Compression;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
-import java.io.BufferedInputStream;
-import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.Charset;
@@ -13,17 +12,15 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.zip.GZIPInputStream;
 
 /**
- * The text of a file or a stream, unpacked where it is gzip.
+ * The text of a file or a stream, {@link Compression decompressed}.
  *
  * @param reader begins after the byte-order mark
  * @param charset as the byte-order mark says; else as was asked for, else UTF-16 where every other
  *     of the first bytes is zero, else UTF-8
  */
 record InputText(EncodedReader reader, Charset charset) {
-  private static final int BUFFER = 1 << 16;
   private static final int LOOKED_AT = 8;
   private static final Charset UTF_8 = StandardCharsets.UTF_8;
 
@@ -36,22 +33,18 @@ record InputText(EncodedReader reader, Charset charset) {
     FOREIGN.put("d0cf11e0", "an old Excel workbook; save it as CSV UTF-8");
     FOREIGN.put("425a68", "compressed with bzip2; pipe it through bzcat");
     FOREIGN.put("fd377a585a00", "compressed with xz; pipe it through xzcat");
-    FOREIGN.put("28b52ffd", "compressed with zstd; pipe it through zstdcat");
     FOREIGN.put("50415231", "a Parquet file; remove --format, and decompress it if it is gzipped");
   }
 
   /**
    * Opens an input.
    *
+   * @param name of the file, or empty
    * @param asked the encoding where no byte-order mark names another
    */
-  static InputText open(InputStream in, Optional<Charset> asked) throws IOException {
-    InputStream content = new BufferedInputStream(in, BUFFER);
+  static InputText open(InputStream in, String name, Optional<Charset> asked) throws IOException {
+    InputStream content = Compression.open(in, name);
     byte[] start = peek(content);
-    if (start.length > 1 && start[0] == 0x1F && start[1] == (byte) 0x8B) {
-      content = new BufferedInputStream(new GZIPInputStream(new Members(content), BUFFER), BUFFER);
-      start = peek(content);
-    }
     String hex = HexFormat.of().formatHex(start);
     FOREIGN.forEach(
         (magic, advice) -> {
@@ -113,24 +106,6 @@ record InputText(EncodedReader reader, Charset charset) {
       return hex.startsWith("0000feff")
           ? new Mark(4, Optional.of(Charset.forName("UTF-32BE")))
           : new Mark(0, Optional.empty());
-    }
-  }
-
-  /**
-   * A gzip file may have several members, and its reader looks for the next only where bytes are
-   * available: a pipe that is empty for a moment would end the input.
-   */
-  private static final class Members extends FilterInputStream {
-    Members(InputStream in) {
-      super(in);
-    }
-
-    @Override
-    public int available() throws IOException {
-      in.mark(1);
-      boolean more = in.read() >= 0;
-      in.reset();
-      return more ? 1 : 0;
     }
   }
 }

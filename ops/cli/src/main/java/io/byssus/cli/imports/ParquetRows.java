@@ -1,12 +1,12 @@
 package io.byssus.cli.imports;
 
+import io.byssus.files.DataFile;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.parquet.ParquetFile;
 import io.byssus.parquet.UnreadableParquetException;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -23,21 +23,22 @@ import java.util.TreeMap;
  */
 final class ParquetRows implements RowReader, Closeable {
   /** The files that have rows, by the number of their first row. */
-  private final NavigableMap<Long, ParquetPart> parts = new TreeMap<>();
+  private final NavigableMap<Long, DataFile> parts = new TreeMap<>();
 
   private final Columns columns;
-  private final int files;
+  private final InputFiles input;
   private long total;
   private long row;
-  private ParquetPart part;
+  private DataFile part;
+  private Map<String, String> partition;
   private ParquetFile file;
 
   /** Reads every footer, so that a truncated or unsupported file fails before the first write. */
-  ParquetRows(Path input) throws IOException {
-    List<ParquetPart> listed = ParquetPart.list(input);
+  ParquetRows(InputFiles input) throws IOException {
+    this.input = input;
     Set<String> names = new LinkedHashSet<>();
-    for (ParquetPart each : listed) {
-      try (ParquetFile opened = ParquetFile.open(each.file())) {
+    for (DataFile each : input.files()) {
+      try (ParquetFile opened = ParquetFile.open(input.store().channel(each.entry()))) {
         opened.columnNames().forEach(name -> names.add(JsonRow.plain(name)));
         names.addAll(each.partition().keySet());
         if (opened.rowCount() > 0) {
@@ -52,11 +53,10 @@ final class ParquetRows implements RowReader, Closeable {
       throw new ByssusException(ErrorCode.INVALID_REQUEST, "the input is empty: it has no columns");
     }
     this.columns = new Columns(List.copyOf(names));
-    this.files = listed.size();
   }
 
-  private static ByssusException invalid(ParquetPart part, String problem, Throwable cause) {
-    String subject = part.name().isEmpty() ? "the input" : part.name();
+  private ByssusException invalid(DataFile part, String problem, Throwable cause) {
+    String subject = input.isSingle() ? "the input" : part.address();
     return new ByssusException(ErrorCode.INVALID_REQUEST, subject + " " + problem, cause);
   }
 
@@ -76,7 +76,7 @@ final class ParquetRows implements RowReader, Closeable {
         openPart();
       }
       Map<String, Object> values = file.next().orElseThrow();
-      for (Map.Entry<String, String> column : part.partition().entrySet()) {
+      for (Map.Entry<String, String> column : partition.entrySet()) {
         if (!values.containsKey(column.getKey())) {
           values.put(column.getKey(), column.getValue());
         }
@@ -99,7 +99,8 @@ final class ParquetRows implements RowReader, Closeable {
   private void openPart() throws IOException {
     close();
     part = parts.get(row);
-    file = ParquetFile.open(part.file());
+    partition = part.partition();
+    file = ParquetFile.open(input.store().channel(part.entry()));
     Long next = parts.higherKey(row);
     if (row + file.rowCount() != (next == null ? total + 1 : next)) {
       throw invalid(part, "changed during the import; run the import again", null);
@@ -108,9 +109,10 @@ final class ParquetRows implements RowReader, Closeable {
 
   @Override
   public String place(long line) {
-    Map.Entry<Long, ParquetPart> first = parts.floorEntry(line);
-    String name = first.getValue().name();
-    return "row " + (line - first.getKey() + 1) + (name.isEmpty() ? "" : " of " + name);
+    Map.Entry<Long, DataFile> first = parts.floorEntry(line);
+    return "row "
+        + (line - first.getKey() + 1)
+        + (input.isSingle() ? "" : " of " + first.getValue().address());
   }
 
   @Override
@@ -130,6 +132,7 @@ final class ParquetRows implements RowReader, Closeable {
 
   @Override
   public String description() {
+    int files = input.files().size();
     return "Parquet, "
         + String.format(Locale.ROOT, "%,d", total)
         + (total == 1 ? " row" : " rows")

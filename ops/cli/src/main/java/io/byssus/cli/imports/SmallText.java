@@ -18,7 +18,7 @@ public record SmallText(String text, OptionalInt firstBadCharacter) {
    * @param mostCharacters what is longer is cut off one character after them
    */
   public static SmallText read(InputStream in, int mostCharacters) throws IOException {
-    EncodedReader reader = InputText.open(in, Optional.empty()).reader();
+    EncodedReader reader = InputText.open(in, "", Optional.empty()).reader();
     StringBuilder text = new StringBuilder();
     char[] part = new char[1 << 13];
     int count = reader.read(part, 0, part.length);

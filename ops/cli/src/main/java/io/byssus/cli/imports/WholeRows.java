@@ -8,15 +8,12 @@ import io.byssus.cli.imports.WholeRow.Cell;
 import io.byssus.cli.imports.WholeRow.Form;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
-import io.byssus.parquet.ParquetFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,10 +27,9 @@ import java.util.OptionalInt;
 public final class WholeRows implements Closeable {
   private final List<String> requested;
   private final InputOptions options;
-  private final Deque<ParquetPart> remaining = new ArrayDeque<>();
 
-  /** The current file of a directory of text files; otherwise it has no name and no partition. */
-  private ParquetPart part = new ParquetPart(Path.of(""), "", Map.of());
+  /** The files of a directory of text files; otherwise null. */
+  private TextParts parts;
 
   private ImportInput input;
 
@@ -57,26 +53,15 @@ public final class WholeRows implements Closeable {
       rows.input = ImportInput.open(standardInput, rows.options, columns);
       return rows;
     }
-    if (Files.isDirectory(path)) {
-      List<ParquetPart> parts = ParquetPart.list(path);
-      if (!hasParquet(parts)) {
-        rows.remaining.addAll(parts);
-        return rows;
-      }
+    Optional<InputFiles> files = InputFiles.of(path, rows.options);
+    if (files.isEmpty()) {
+      rows.input = rows.openText(path, columns);
+    } else if (files.get().isParquet(rows.options)) {
+      rows.input = ImportInput.open(files.get(), rows.options, columns);
+    } else {
+      rows.parts = new TextParts(files.get(), rows.options, columns);
     }
-    Optional<ImportInput> parquet = ImportInput.openParquet(path, rows.options, columns);
-    rows.input = parquet.isPresent() ? parquet.get() : rows.openText(path, columns);
     return rows;
-  }
-
-  private static boolean hasParquet(List<ParquetPart> parts) throws IOException {
-    for (ParquetPart part : parts) {
-      if (part.name().endsWith(".parquet")
-          || ParquetFile.isParquet(ImportInput.signature(part.file()))) {
-        return true;
-      }
-    }
-    return false;
   }
 
   private ImportInput openText(Path file, ColumnOptions columns) throws IOException {
@@ -92,38 +77,20 @@ public final class WholeRows implements Closeable {
   /** Returns the next row, or empty at the end. */
   public Optional<WholeRow> next() throws IOException {
     try {
-      Optional<Row> row = input == null ? Optional.empty() : input.rows().next();
-      while (row.isEmpty() && !remaining.isEmpty()) {
-        openPart();
-        row = input == null ? Optional.empty() : input.rows().next();
+      Optional<Row> row = parts == null ? input.rows().next() : parts.next();
+      while (row.isEmpty() && parts != null && parts.openNext()) {
+        input = parts.current();
+        row = parts.next();
       }
       return row.isEmpty() ? Optional.empty() : Optional.of(whole(row.get()));
     } catch (BadRowException e) {
       throw new ByssusException(
           ErrorCode.INVALID_REQUEST, inPart(e.placedIn(input.rows()).getMessage()), e);
-    } catch (ByssusException e) {
-      throw part.name().isEmpty()
-          ? e
-          : new ByssusException(ErrorCode.INVALID_REQUEST, inPart(e.getMessage()), e);
     }
   }
 
   private String inPart(String text) {
-    return part.name().isEmpty() ? text : part.name() + ": " + text;
-  }
-
-  private void openPart() throws IOException {
-    close();
-    part = remaining.remove();
-    try (InputStream in = Files.newInputStream(part.file())) {
-      // Spark writes a file for an empty partition too.
-      if (InputText.open(in, options.encoding()).reader().read() < 0) {
-        return;
-      }
-    }
-    var partition = new Columns(List.copyOf(part.partition().keySet()));
-    List<String> inFile = requested.stream().filter(name -> !partition.has(name)).toList();
-    input = openText(part.file(), ColumnOptions.requiring(inFile.isEmpty() ? requested : inFile));
+    return parts == null ? text : parts.file().address() + ": " + text;
   }
 
   private WholeRow whole(Row row) throws BadRowException {
@@ -144,7 +111,8 @@ public final class WholeRows implements Closeable {
       object = ((JsonRow) row).json();
       json = new String(row.object(), UTF_8);
     }
-    for (Map.Entry<String, String> column : part.partition().entrySet()) {
+    Map<String, String> partition = parts == null ? Map.of() : parts.partition();
+    for (Map.Entry<String, String> column : partition.entrySet()) {
       if (!object.has(column.getKey())) {
         json = object.put(column.getKey(), column.getValue()).toString();
       }
@@ -181,9 +149,10 @@ public final class WholeRows implements Closeable {
 
   @Override
   public void close() throws IOException {
-    if (input != null) {
+    if (parts == null) {
       input.close();
-      input = null;
+    } else {
+      parts.close();
     }
   }
 }

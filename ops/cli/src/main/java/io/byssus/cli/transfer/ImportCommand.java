@@ -42,9 +42,9 @@ import picocli.CommandLine.Option;
     description = {
       "Writes the records of a file, or of standard input, into a namespace.",
       "",
-      "Reads the output of 'byssus export', other JSON lines and CSV, optionally gzipped, and",
-      "Parquet files or directories. Each row is one record. An invalid row stops the import,",
-      "which reports its position and the problem.",
+      "Reads the output of 'byssus export', other JSON lines and CSV, optionally compressed, and",
+      "Parquet, from files or folders on disk or in S3. Each row is one record. An invalid row",
+      "stops the import, which reports its position and the problem.",
       "",
       "Importing a file again writes the same records again, overwriting any"
           + " changes made since;",
@@ -61,6 +61,7 @@ import picocli.CommandLine.Option;
           + " --dry-run",
       "  byssus import --namespace places places.parquet --partition-key country --sort-key id",
       "  byssus import --namespace places places.jsonl --replace",
+      "  byssus import --namespace places s3://exports/places/ --resume places.resume",
       "  psql shop -c '\\copy users to stdout csv header' |",
       "    byssus import --namespace users --partition-key email"
     })
@@ -122,7 +123,8 @@ public final class ImportCommand extends Subcommand {
     if (replace.deletesOlder()) {
       source.allowConstantVersion();
     }
-    try (ImportInput input = source.open(streams)) {
+    try (ImportSource closed = source;
+        ImportInput input = source.open(streams)) {
       streams.err().println(source.name() + ": " + input.description());
       if (rejected == null) {
         return run(input, Optional.empty(), () -> 0);

@@ -4,14 +4,15 @@ import io.byssus.cli.core.Streams;
 import io.byssus.cli.imports.ColumnOptions;
 import io.byssus.cli.imports.ImportFormat;
 import io.byssus.cli.imports.ImportInput;
+import io.byssus.cli.imports.InputFiles;
 import io.byssus.cli.imports.InputOptions;
 import io.byssus.cli.imports.Template;
 import io.byssus.cli.kv.BytesText;
+import io.byssus.files.S3Files;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.Charset;
-import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,18 +20,19 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
 
 /** What is imported, and which columns make a record. */
-final class ImportSource {
+final class ImportSource implements AutoCloseable {
   @Parameters(
       arity = "0..1",
       paramLabel = "FILE",
       description =
-          "The file, a directory of Parquet files, or - for standard input. Default: standard"
-              + " input")
+          "A file, a directory, an s3:// file or folder, or - for standard input. Default:"
+              + " standard input")
   private String file;
 
   @Option(
@@ -111,6 +113,10 @@ final class ImportSource {
       description = "Comma-separated column names, for CSV without a header.")
   private List<String> columns = List.of();
 
+  @Mixin private BucketOptions bucket;
+
+  private Optional<S3Files> store = Optional.empty();
+  private Optional<InputFiles> files = Optional.empty();
   private ImportInput input;
   private Counted counted;
   private long size;
@@ -132,10 +138,22 @@ final class ImportSource {
             Optional.ofNullable(encoding),
             Optional.ofNullable(delimiter),
             columns);
-    Optional<ImportInput> parquet =
-        path() == null ? Optional.empty() : ImportInput.openParquet(path(), options, record());
-    input = parquet.isPresent() ? parquet.get() : openStream(streams, options);
+    store = bucket.open(name());
+    if (store.isPresent()) {
+      files = Optional.of(InputFiles.of(store.get(), file));
+    } else if (path() != null) {
+      files = InputFiles.of(path(), options);
+    }
+    input =
+        files.isPresent()
+            ? ImportInput.open(files.get(), options, record())
+            : openStream(streams, options);
     return input;
+  }
+
+  @Override
+  public void close() {
+    store.ifPresent(S3Files::close);
   }
 
   private ImportInput openStream(Streams streams, InputOptions options) throws IOException {
@@ -152,14 +170,12 @@ final class ImportSource {
 
   /** The size of the input; empty for a pipe. */
   OptionalLong bytes() throws IOException {
-    if (path() == null || !Files.isDirectory(path())) {
-      return path() != null && Files.isRegularFile(path())
-          ? OptionalLong.of(Files.size(path()))
-          : OptionalLong.empty();
+    if (files.isPresent()) {
+      return OptionalLong.of(files.get().bytes());
     }
-    try (Stream<Path> files = Files.walk(path(), FileVisitOption.FOLLOW_LINKS)) {
-      return OptionalLong.of(files.mapToLong(each -> each.toFile().length()).sum());
-    }
+    return path() != null && Files.isRegularFile(path())
+        ? OptionalLong.of(Files.size(path()))
+        : OptionalLong.empty();
   }
 
   /** How much of it was read, from 0 to 1; 0 if its size is unknown. */
