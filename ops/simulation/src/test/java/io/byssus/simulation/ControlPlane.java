@@ -322,7 +322,7 @@ final class ControlPlane {
     List<ControlCommand> steps = new ArrayList<>(leases.endedOperations(leader.state()));
     steps.addAll(
         OperationPlanner.plan(
-            leader.state(), leader.process().millis(), Map.of(), any -> Set.of()));
+            leader.state(), leader.process().millis(), Map.of(), any -> Set.of(), any -> 0));
     for (ControlCommand end : steps) {
       propose(command(leader).mergeFrom(end).build());
     }

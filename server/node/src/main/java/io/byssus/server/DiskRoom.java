@@ -75,6 +75,12 @@ final class DiskRoom {
     return usage.toBuilder().setMinFreeBytes(kept).setWritableBytes(full ? 0 : room).build();
   }
 
+  /** The bytes that fit above {@code min-free-disk}; unlimited if the disk cannot be measured. */
+  long writableBytes() {
+    DiskUsage usage = measure();
+    return usage.hasWritableBytes() ? usage.getWritableBytes() : Long.MAX_VALUE;
+  }
+
   void register(MeterRegistry metrics) {
     Gauge.builder("byssus.disk.writable.bytes", this::writableOrNaN)
         .description("Bytes that can be written to a server before it reaches min-free-disk")

@@ -70,7 +70,8 @@ final class ServerAssembly implements NodeRuntime.Assembly {
         config.storage().openTables() == -1
             ? config.storage().withOpenTables(files.tablesOfEach())
             : config.storage();
-    NodeStorage storage = node.closeAtStop("storage", new NodeStorage(storageConfig));
+    NodeStorage storage =
+        node.closeAtStop("storage", new NodeStorage(storageConfig, disk.measure().getTotalBytes()));
     LogHost logHost =
         node.closeAtStop(
             "log",
@@ -109,6 +110,9 @@ final class ServerAssembly implements NodeRuntime.Assembly {
                     opened ->
                         new SnapshotUploader(opened, work, storage, damage, Clock.systemUTC())),
                 storeRate));
+    DiskRoom room =
+        new DiskRoom(disk::measure, () -> DiskRoom.unflushedBytes(host), config.minFreeDisk());
+    room.register(metrics);
     RestoreHost restores =
         node.closeAtStop(
             "restores",
@@ -120,7 +124,8 @@ final class ServerAssembly implements NodeRuntime.Assembly {
                 store,
                 config.store(),
                 config.kafka(),
-                storage));
+                storage,
+                room::writableBytes));
     MemoryBound.ofThisProcess(config.storage()).register(metrics, () -> host.replicas().size());
     node.closeAtStop(
         "dead letters", new DeadLetterLoop(nodeId, host, map::current, config.kafka()));
@@ -160,9 +165,6 @@ final class ServerAssembly implements NodeRuntime.Assembly {
     // Scans take turns here, apart from single reads: each has at most one short task queued.
     ExecutorService streams = Threads.pool("streams", STREAM_THREADS);
     node.closeAtStop("streams", streams::shutdown);
-    DiskRoom room =
-        new DiskRoom(disk::measure, () -> DiskRoom.unflushedBytes(host), config.minFreeDisk());
-    room.register(metrics);
     LoadRoom loadRoom = new LoadRoom(room::measure);
     LoadBuildLoop builds =
         node.closeAtStop(

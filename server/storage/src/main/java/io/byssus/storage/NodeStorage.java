@@ -114,7 +114,16 @@ public final class NodeStorage implements AutoCloseable {
 
   /** Opens no file. */
   public NodeStorage(StorageConfig config) {
-    this(config, true);
+    this(config, 0);
+  }
+
+  /**
+   * Opens no file, and applies the {@link SmallDiskOptions}.
+   *
+   * @param diskBytes the size of the disk; 0 if it is unknown
+   */
+  public NodeStorage(StorageConfig config, long diskBytes) {
+    this(config, diskBytes, true);
   }
 
   /**
@@ -122,10 +131,10 @@ public final class NodeStorage implements AutoCloseable {
    * removed.
    */
   public static NodeStorage withoutRemoval(StorageConfig config) {
-    return new NodeStorage(config, false);
+    return new NodeStorage(config, 0, false);
   }
 
-  private NodeStorage(StorageConfig config, boolean removing) {
+  private NodeStorage(StorageConfig config, long diskBytes, boolean removing) {
     this.config = config;
     this.removing = removing;
     // One without a lock, which does not need to know how large its entries will be.
@@ -166,6 +175,7 @@ public final class NodeStorage implements AutoCloseable {
                     .setDataBlockIndexType(DataBlockIndexType.kDataBlockBinaryAndHash)
                     .setBlockSize(8 * 1024));
     options.setTablePropertiesCollectorFactory(List.of(deletions));
+    SmallDiskOptions.apply(options, diskBytes);
     this.partitionedOptions = new Options(options).setSstPartitionerFactory(partitioner);
     this.flusher = loop("flusher", LOOK_PERIOD, this::flushWhatIsDue).start();
     this.remover = loop("remover", REMOVAL_PERIOD, this::removeWhatHasEnded);

@@ -376,7 +376,7 @@ public final class Shard implements AutoCloseable {
   }
 
   /** Closes as a crash would: what is not flushed is gone. */
-  void abandon() {
+  public void abandon() {
     close(false);
   }
 

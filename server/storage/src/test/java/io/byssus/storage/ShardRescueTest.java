@@ -24,6 +24,8 @@ import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Frees the space of real files, with as little free space as a full disk leaves. */
 class ShardRescueTest {
@@ -34,7 +36,7 @@ class ShardRescueTest {
   private static final int AFTER = 3;
 
   @TempDir Path directory;
-  private final NodeStorage node =
+  private NodeStorage node =
       NodeStorage.withoutRemoval(
           new StorageConfig(8 << 20, 0, 8 << 20, Duration.ofHours(1), Duration.ofHours(1)));
   private final LogBuilder log = LogBuilder.started();
@@ -147,6 +149,30 @@ class ShardRescueTest {
     replayAndFlush();
 
     assertEquals(Set.of(), shard.space().discarded());
+    assertEqualsAnotherReplica();
+  }
+
+  /** With RocksDB's default file sizes, the removal would have to rewrite the live namespace. */
+  @ParameterizedTest
+  @CsvSource({"true, false", "true, true", "false, false"})
+  void aSmallNamespaceIsFreedBesideOneThatFillsTheDisk(boolean older, boolean compacted)
+      throws IOException {
+    node.close();
+    node = new NodeStorage(StorageConfig.DEFAULT, 96 << 20);
+    openOnDisk(96);
+    put(older ? BULK : AFTER, older ? 10 : 50);
+    replayAndFlush();
+    if (compacted) {
+      shard.space().compact(0).join();
+    }
+    put(older ? AFTER : BULK, older ? 50 : 10);
+    replayAndFlush();
+
+    rescue(Set.of(BULK), Set.of(), 4);
+
+    assertTrue(mebibytes() <= 51, mebibytes() + " MiB");
+    drop();
+    replayAndFlush();
     assertEqualsAnotherReplica();
   }
 

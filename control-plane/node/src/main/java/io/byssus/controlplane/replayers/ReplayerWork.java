@@ -143,8 +143,17 @@ public final class ReplayerWork implements LeaderTask {
     alerts.update(state.definitions().all(), reports, term.nanos());
     List<ControlCommand> plan = new ArrayList<>(generations.plan(state, nowMs, reports));
     plan.addAll(
-        OperationPlanner.plan(state, nowMs, operations(state.image()), placement::eligible));
+        OperationPlanner.plan(
+            state,
+            nowMs,
+            operations(state.image()),
+            placement::eligible,
+            server -> room(state.image(), server)));
     return plan;
+  }
+
+  private long room(ClusterImage image, String server) {
+    return term.reports().writableBytes(image.node(server).orElseThrow()).orElse(0);
   }
 
   /** What the replayers that are up last reported of generations. */

@@ -12,12 +12,15 @@ import io.byssus.proto.operations.v1.Operation;
 import io.byssus.proto.operations.v1.OperationState;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
+import java.util.function.ToLongFunction;
 
 /**
  * What becomes of operations. Pure: the state, the time and what replayers last reported in,
@@ -37,12 +40,14 @@ public final class OperationPlanner {
    *
    * @param reports what each replayer and server that is up last reported
    * @param eligible the replayers that may run a generation
+   * @param room the bytes that a server can still store
    */
   public static List<ControlCommand> plan(
       ControlPlaneState state,
       long nowMs,
       Map<String, List<OperationReport>> reports,
-      IntFunction<Set<String>> eligible) {
+      IntFunction<Set<String>> eligible,
+      ToLongFunction<String> room) {
     Map<String, Integer> replayers = loads(state, NodeRole.REPLAYER);
     Map<String, Integer> servers = loads(state, NodeRole.SERVER);
     List<ControlCommand> plan = new ArrayList<>();
@@ -64,8 +69,7 @@ public final class OperationPlanner {
       if (end.isPresent()) {
         plan.add(ControlCommand.newBuilder().setEndOperation(end.get()).build());
       } else if (!loads.containsKey(operation.getNodeId()) && !loads.isEmpty()) {
-        String least =
-            loads.entrySet().stream().min(Map.Entry.comparingByValue()).orElseThrow().getKey();
+        String least = choose(loads, runner == OperationKind.Runner.SERVER ? room : any -> 0);
         loads.merge(least, 1, Integer::sum);
         plan.add(
             ControlCommand.newBuilder()
@@ -84,6 +88,14 @@ public final class OperationPlanner {
               .build());
     }
     return plan;
+  }
+
+  /** The node with the most room per operation, and of those the one with the fewest operations. */
+  private static String choose(Map<String, Integer> loads, ToLongFunction<String> room) {
+    return Collections.min(
+        loads.keySet(),
+        Comparator.comparingLong((String node) -> -room.applyAsLong(node) / (loads.get(node) + 1))
+            .thenComparing(loads::get));
   }
 
   /** A view of the loads of those replayers that may run an operation's definition. */

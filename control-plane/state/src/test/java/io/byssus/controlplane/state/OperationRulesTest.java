@@ -70,7 +70,8 @@ class OperationRulesTest {
   }
 
   private void plan(Map<String, List<OperationReport>> reports) {
-    for (ControlCommand step : OperationPlanner.plan(live.state(), now, reports, any -> Set.of())) {
+    for (ControlCommand step :
+        OperationPlanner.plan(live.state(), now, reports, any -> Set.of(), any -> 0)) {
       live.granted(sealed(step.toBuilder()));
     }
   }

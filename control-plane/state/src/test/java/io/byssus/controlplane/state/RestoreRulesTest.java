@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 
 class RestoreRulesTest {
   private final CatalogCluster cluster = new CatalogCluster();
+  private Map<String, Long> room = Map.of();
 
   /** The sequence from which a restore reads a shard; 0 if it replays the log from its start. */
   private long source(long restore, int shard) {
@@ -43,7 +44,12 @@ class RestoreRulesTest {
     for (Operation operation : cluster.state().operations().newestFirst()) {
       assertNotEquals(OperationKind.Runner.PLACEMENT, OperationKind.of(operation).runner());
     }
-    OperationPlanner.plan(cluster.state(), cluster.now, reports, any -> Set.of())
+    OperationPlanner.plan(
+            cluster.state(),
+            cluster.now,
+            reports,
+            any -> Set.of(),
+            server -> room.getOrDefault(server, 0L))
         .forEach(command -> cluster.grant(command.toBuilder()));
   }
 
@@ -198,6 +204,18 @@ class RestoreRulesTest {
     assertEquals(OperationState.RUNNING, cluster.operation(restore).getState());
     plan(Map.of("s1", done));
     assertEquals(OperationState.SUCCEEDED, cluster.operation(restore).getState());
+  }
+
+  @Test
+  void restoresAreAssignedToServersWithRoom() {
+    room = Map.of("s0", 0L, "s1", 1L << 30);
+    long first = cluster.start(restoreAt("films", "old", 500));
+    long second = cluster.start(restoreAt("films", "older", 400));
+
+    plan(Map.of());
+
+    assertEquals("s1", cluster.operation(first).getNodeId());
+    assertEquals("s1", cluster.operation(second).getNodeId());
   }
 
   @Test

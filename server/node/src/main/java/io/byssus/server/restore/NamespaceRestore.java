@@ -15,7 +15,6 @@ import io.byssus.proto.internal.v1.StoredBackup;
 import io.byssus.proto.operations.v1.Operation;
 import io.byssus.proto.operations.v1.OperationProgress;
 import io.byssus.runtime.Await;
-import io.byssus.runtime.DataDirectory;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.server.loads.LoadBuild;
 import io.byssus.snapshots.BackupStore;
@@ -45,9 +44,8 @@ import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One run of a {@code restore-namespace} operation. For each shard in turn, it downloads a
@@ -59,7 +57,6 @@ import org.slf4j.LoggerFactory;
  * shards, so after a server has stopped, the next run skips them.
  */
 final class NamespaceRestore {
-  private static final Logger log = LoggerFactory.getLogger(NamespaceRestore.class);
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
@@ -85,6 +82,7 @@ final class NamespaceRestore {
 
   private final Dependencies server;
   private final Operation operation;
+  private final WorkDirectory work;
   private volatile Optional<DamagedObject> damaged = Optional.empty();
   private RestoreRequest request;
   private RestoreProgress progress;
@@ -99,11 +97,13 @@ final class NamespaceRestore {
       Optional<StoreConfig> storeConfig,
       KafkaClients kafka,
       NodeStorage storage,
+      LongSupplier room,
       Clock clock) {}
 
   NamespaceRestore(Dependencies server, Operation operation) {
     this.server = server;
     this.operation = operation;
+    this.work = new WorkDirectory(server.directory, operation.getNodeId(), server.room);
   }
 
   /** Restores all shards, and returns the operation's result. */
@@ -136,8 +136,6 @@ final class NamespaceRestore {
       writer.checkNamespace();
     } catch (RuntimeException e) {
       throw withNextStep(e);
-    } finally {
-      deleteQuietly(server.directory);
     }
     return "Restored %s of namespace '%s' %s into namespace '%s'.%s"
         .formatted(
@@ -165,14 +163,25 @@ final class NamespaceRestore {
   }
 
   private void restore(int shard, RestoreWriter writer) throws InterruptedException {
-    Cluster cluster = progress.retry("downloading shard " + shard, () -> download(shard));
-    try (Shard copy = Shard.open(server.directory, identity(cluster, shard), server.storage)) {
-      if (request.at().isPresent()) {
-        replay(cluster, shard, copy, request.at().get());
-      }
+    Shard copy = progress.retry("downloading shard " + shard, () -> copy(shard));
+    try {
       requireRecords(request, shard, copy);
       writer.write(shard, copy);
+    } finally {
+      work.clear();
     }
+  }
+
+  private Shard copy(int shard) throws IOException, InterruptedException {
+    return work.attempt(
+        () -> {
+          Cluster cluster = download(shard);
+          Shard copy = work.open(identity(cluster, shard), server.storage);
+          if (request.at().isPresent()) {
+            replay(cluster, shard, copy, request.at().get());
+          }
+          return copy;
+        });
   }
 
   /**
@@ -196,7 +205,6 @@ final class NamespaceRestore {
 
   /** Fills the work directory, and returns the cluster with the log that continues its content. */
   private Cluster download(int shard) throws IOException {
-    DataDirectory.deleteTree(server.directory);
     if (request.url().isPresent()) {
       return downloadEarlier(shard);
     }
@@ -286,6 +294,7 @@ final class NamespaceRestore {
   }
 
   private void download(SnapshotStore snapshots, ShardSnapshot snapshot) throws IOException {
+    work.requireRoom(snapshot.getBytes());
     try {
       snapshots.download(snapshot, server.directory, UNTIL_CANCELLED);
       new DownloadedSnapshot(snapshot, server.directory).complete(server.storage, UNTIL_CANCELLED);
@@ -301,15 +310,11 @@ final class NamespaceRestore {
                       .setCorrupt(e.isCorrupt())
                       .build());
       throw new ByssusException(ErrorCode.BACKUP_DAMAGED, e.getMessage(), e);
-    } catch (IOException e) {
-      // If the disk is full, the server's replicas need the space until the next attempt.
-      deleteQuietly(server.directory);
-      throw e;
     }
   }
 
   private void replay(Cluster cluster, int shard, Shard copy, Instant until)
-      throws InterruptedException {
+      throws IOException, InterruptedException {
     Instant committed = until.plus(COMMIT_DELAY);
     progress.step("waiting until " + committed + " by this server's clock");
     Await.until(Await.FOREVER, POLL_INTERVAL, () -> server.clock.instant().isAfter(committed));
@@ -326,10 +331,10 @@ final class NamespaceRestore {
 
   private Shard build(Cluster cluster, int shard, Shard copy, PendingLoad load) throws IOException {
     ObjectStore retrying = retrying(server.store.orElseThrow(this::noStore), shard);
-    Path work = server.directory.resolve("load");
+    Path files = server.directory.resolve("load");
     try {
       new LoadBuild(new LoadStore(retrying, cluster.getClusterId(), load.id()), load, shard)
-          .run(copy.loads(), work, server.storage, UNTIL_CANCELLED, UNTIL_CANCELLED);
+          .run(copy.loads(), files, server.storage, UNTIL_CANCELLED, UNTIL_CANCELLED);
       return copy;
     } catch (DamagedObjectException | InvalidLoadException e) {
       throw new ByssusException(
@@ -340,8 +345,8 @@ final class NamespaceRestore {
   }
 
   private void replayUntilLoad(Cluster cluster, int shard, Shard copy, Instant until)
-      throws InterruptedException {
-    TimedReplay replay = new TimedReplay(shard, copy, until);
+      throws IOException, InterruptedException {
+    TimedReplay replay = new TimedReplay(shard, copy, until, server.room);
     try (Replayer replayer =
         new Replayer(server.kafka, cluster.getLog(), cluster.getShardCount(), 1)) {
       replayer.start(replay);
@@ -358,14 +363,5 @@ final class NamespaceRestore {
   /** The object that made this restore fail. Thread-safe. */
   Optional<DamagedObject> damagedObject() {
     return damaged;
-  }
-
-  /** Deletes a work directory, and logs a failure. */
-  static void deleteQuietly(Path directory) {
-    try {
-      DataDirectory.deleteTree(directory);
-    } catch (IOException e) {
-      log.warn("Failed to delete the work directory of a restore: directory={}", directory, e);
-    }
   }
 }

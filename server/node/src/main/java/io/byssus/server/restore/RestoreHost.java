@@ -19,6 +19,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -43,6 +44,7 @@ public final class RestoreHost implements AutoCloseable {
    *
    * @param workDirectory is deleted now and after every restore, so nothing else may use it
    * @param tls the certificates with which restores connect to dispatchers; empty for plaintext
+   * @param room the bytes that fit on the disk above its {@code min-free-disk}
    */
   public RestoreHost(
       Path workDirectory,
@@ -52,7 +54,8 @@ public final class RestoreHost implements AutoCloseable {
       Optional<ObjectStore> store,
       Optional<StoreConfig> storeConfig,
       KafkaClients kafka,
-      NodeStorage storage) {
+      NodeStorage storage,
+      LongSupplier room) {
     dependencies =
         new NamespaceRestore.Dependencies(
             workDirectory,
@@ -63,8 +66,9 @@ public final class RestoreHost implements AutoCloseable {
             storeConfig,
             kafka,
             storage,
+            room,
             Clock.systemUTC());
-    NamespaceRestore.deleteQuietly(workDirectory);
+    WorkDirectory.deleteQuietly(workDirectory);
   }
 
   /** Adds the state of each restore to a heartbeat. */

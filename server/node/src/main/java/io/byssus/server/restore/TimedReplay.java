@@ -6,11 +6,13 @@ import io.byssus.storage.Shard;
 import io.byssus.wal.HaltReason;
 import io.byssus.wal.LogEntry;
 import io.byssus.wal.ReplayTarget;
+import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * Replays the log into a copy of a shard, and stops before the first record that was appended after
@@ -29,6 +31,7 @@ final class TimedReplay implements ReplayTarget {
   private final int number;
   private final Shard copy;
   private final Instant until;
+  private final LongSupplier room;
   private final long copyEnd;
   private final CountDownLatch ended = new CountDownLatch(1);
 
@@ -36,8 +39,11 @@ final class TimedReplay implements ReplayTarget {
   private volatile long logEnd = -1;
   private volatile long logEndNanos = System.nanoTime();
   private volatile String failure;
+  private volatile boolean storageFailed;
 
-  TimedReplay(int number, Shard copy, Instant until) {
+  /** The replay ends when the copy has used the disk's {@code room}, in bytes. */
+  TimedReplay(int number, Shard copy, Instant until, LongSupplier room) {
+    this.room = room;
     this.number = number;
     this.copy = copy;
     this.until = until;
@@ -50,12 +56,15 @@ final class TimedReplay implements ReplayTarget {
    *
    * @param step receives a description of the replay's progress now and then
    * @throws ByssusException LOG_REFUSED if the log does not continue the copy
+   * @throws IOException if the disk has no room for the copy, or has failed
    */
-  void await(Consumer<String> step) throws InterruptedException {
+  void await(Consumer<String> step) throws IOException, InterruptedException {
     do {
       step.accept(describe());
     } while (!ended.await(STEP_PERIOD_MILLIS, TimeUnit.MILLISECONDS));
-    if (failure != null) {
+    if (failure != null && storageFailed) {
+      throw new IOException(failure);
+    } else if (failure != null) {
       throw new ByssusException(
           ErrorCode.LOG_REFUSED, "cannot replay the log of shard " + number + ": " + failure);
     }
@@ -101,6 +110,10 @@ final class TimedReplay implements ReplayTarget {
       to++;
     }
     if (to > from) {
+      if (room.getAsLong() <= copy.space().unflushedBytes()) {
+        halted(HaltReason.STORAGE_FAILED, "the disk has reached its min-free-disk");
+        return;
+      }
       copy.apply(entries.subList(from, to));
     }
     nextToRead = copy.nextOffset();
@@ -156,7 +169,8 @@ final class TimedReplay implements ReplayTarget {
   }
 
   @Override
-  public void halted(HaltReason reason, String message) {
+  public synchronized void halted(HaltReason reason, String message) {
+    storageFailed |= ended.getCount() > 0 && reason == HaltReason.STORAGE_FAILED;
     end(reason == HaltReason.LOAD_NOT_BUILT ? null : reason + ": " + message);
   }
 

@@ -53,7 +53,8 @@ class RestoreHostTest {
             Optional.empty(),
             Optional.empty(),
             null,
-            null);
+            null,
+            () -> Long.MAX_VALUE);
   }
 
   @AfterEach

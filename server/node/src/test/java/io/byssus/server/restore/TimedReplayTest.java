@@ -14,6 +14,7 @@ import io.byssus.storage.Shard;
 import io.byssus.storage.ShardIdentity;
 import io.byssus.storage.StorageConfig;
 import io.byssus.wal.LogEntry;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -32,6 +33,7 @@ class TimedReplayTest {
   private final NodeStorage storage = new NodeStorage(StorageConfig.DEFAULT);
   private Shard copy;
   private TimedReplay replay;
+  private long room = Long.MAX_VALUE;
 
   @BeforeEach
   void open(@TempDir Path directory) {
@@ -41,7 +43,7 @@ class TimedReplayTest {
             .setIncarnationStart(
                 IncarnationStart.newBuilder().setClusterId("cluster").setIncarnation(1));
     copy.apply(List.of(entry(0, 3, 100, start), LAST));
-    replay = new TimedReplay(0, copy, Instant.ofEpochMilli(500));
+    replay = new TimedReplay(0, copy, Instant.ofEpochMilli(500), () -> room);
   }
 
   @AfterEach
@@ -92,6 +94,16 @@ class TimedReplayTest {
     replay.apply(List.of(tick(1, 3, 501)));
 
     assertFails("the snapshot contains a record of 1970-01-01T00:00:00.501Z");
+  }
+
+  @Test
+  void theReplayStopsAtMinFreeDiskWithAFailureThatIsRetried() {
+    replay.apply(List.of(LAST, tick(2, 3, 300)));
+    room = 0;
+    replay.apply(List.of(tick(3, 3, 400)));
+
+    assertThrows(IOException.class, () -> replay.await(step -> {}));
+    assertEquals(3, copy.nextOffset());
   }
 
   @Test
