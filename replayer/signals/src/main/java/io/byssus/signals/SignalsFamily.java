@@ -5,7 +5,9 @@ import io.byssus.definitions.family.DispatcherContext;
 import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.definitions.family.TrialTask;
 import io.byssus.proto.definitions.v1.GenerationState;
+import io.byssus.proto.definitions.v1.TryDefinitionResponse;
 import io.byssus.proto.signals.v1.SignalServiceGrpc;
 import io.byssus.replayer.streams.ExtraThreads;
 import io.byssus.signals.forget.ForgetRequestWriter;
@@ -19,12 +21,14 @@ import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.SegmentSpec;
 import io.byssus.signals.spec.SessionSpec;
 import io.byssus.signals.spec.SignalSpec;
+import io.byssus.signals.trial.AggregateTrial;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.flow.FlowContext;
 import io.byssus.tables.flow.GenerationFlow;
 import io.byssus.tables.flow.TableFamily;
 import io.grpc.BindableService;
 import io.grpc.MethodDescriptor;
+import java.io.IOException;
 import java.time.Clock;
 import java.util.List;
 import java.util.Set;
@@ -93,6 +97,11 @@ public final class SignalsFamily implements TableFamily {
   @Override
   public boolean canSleep(RunnableGeneration generation) {
     return true;
+  }
+
+  @Override
+  public TryDefinitionResponse trial(TrialTask task, ReplayerContext context) throws IOException {
+    return AggregateTrial.run(task, context);
   }
 
   @Override

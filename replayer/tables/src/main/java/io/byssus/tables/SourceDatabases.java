@@ -1,5 +1,6 @@
 package io.byssus.tables;
 
+import io.byssus.definitions.DefinitionName;
 import io.byssus.tables.origin.Catalog;
 import io.byssus.tables.origin.Table;
 import java.io.IOException;
@@ -40,6 +41,24 @@ public record SourceDatabases(
       }
     }
     return tables;
+  }
+
+  /**
+   * Returns the databases as they are captured after some sources have changed. For a source with
+   * other connection settings, its methods throw {@link IllegalStateException}.
+   */
+  public SourceDatabases after(Map<DefinitionName, Object> changed) {
+    return new SourceDatabases(
+        name -> {
+          ChangeSourceSpec running = specs.apply(name);
+          var source = new DefinitionName(ChangeSourceSpec.KIND.name(), name);
+          var next = (ChangeSourceSpec) changed.getOrDefault(source, running);
+          if (!next.origin().equals(running.origin())) {
+            throw new IllegalStateException(source + " is not running with its new connection yet");
+          }
+          return next;
+        },
+        secrets);
   }
 
   /** Whether a change source captures a SQL database. */

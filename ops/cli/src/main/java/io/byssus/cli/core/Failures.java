@@ -59,13 +59,20 @@ public final class Failures implements IExecutionExceptionHandler {
       if (refused instanceof SessionLostException) {
         message += "; if you gave --session FILE, delete that file";
       }
-      tell(arguments, refused.code().name(), message);
+      tell(
+          arguments,
+          refused.code().name(),
+          message + NameHints.of(refused.code(), message, command));
       return refused instanceof IndeterminateException
           ? ExitCodes.INDETERMINATE
           : ExitCodes.of(refused.code());
     }
     if (failure instanceof ByssusException refused) {
-      tell(arguments, refused.code().name(), refused.getMessage());
+      String message = refused.getMessage();
+      tell(
+          arguments,
+          refused.code().name(),
+          message + NameHints.of(refused.code(), message, command));
       return ExitCodes.of(refused.code());
     }
     if (failure instanceof ConfigException) {

@@ -54,8 +54,8 @@ public final class ApplyCommand extends Subcommand {
   @Option(
       names = "--dry-run",
       description =
-          "Show what would change, without changing anything. Exit code 2 if a view does not fit"
-              + " the tables of a running source.")
+          "Show what would change, without changing anything. Exit code 2 if a view or aggregate"
+              + " does not fit the tables of a running source.")
   private boolean dryRun;
 
   @Option(

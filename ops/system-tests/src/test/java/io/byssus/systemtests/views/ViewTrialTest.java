@@ -134,6 +134,7 @@ final class ViewTrialTest {
       command(0, READER, "apply --wait");
       requireServed(derived);
       checkOutput();
+      checkAggregates();
 
       maria.execute("ALTER TABLE shop.people CHANGE pin code TEXT");
       Awaitility.await()
@@ -198,6 +199,19 @@ final class ViewTrialTest {
   }
 
   private void checkOutput() {
+    for (String line :
+        List.of(
+            "views get raeder 1",
+            "views scan raeder",
+            "views find raeder i",
+            "views watch raeder",
+            "views freshness raeder",
+            "views explain raeder 1",
+            "views get raeder 1 --after now",
+            "describe View raeder",
+            "signals query raeder 1")) {
+      attempt("", line).expect(3, "did you mean");
+    }
     String changed = READER.replace("/ 3'", "/ 0', added: row._sort_key");
     command(0, changed, "views try 1/s4 9/x")
         .expect(
@@ -209,6 +223,36 @@ final class ViewTrialTest {
             "9/x (the view's table has no row with this key)");
     command(0, READER, "views try 1/s4").expect(0, " bytes, as served");
     command(2, READER + ORDERS.formatted("pg", "public"), "views try").expect(2, "[pg, reader]");
+  }
+
+  private void checkAggregates() {
+    String totals =
+        """
+        --- {apiVersion: byssus/v1, kind: Aggregate, metadata: {name: %1$s-totals}, spec: {from: %1$s,
+          table: %2$s.items, by: row.order_id, values: [{name: sum, compute: sum, of: row.price},
+          {name: last, compute: max, of: row.price}]}}
+        """;
+    String both = totals.formatted("pg", "public") + totals.formatted("maria", "shop");
+    command(2, both.replace("of: row.price}]", "of: row.prize}]"), "apply --dry-run")
+        .expect(2, "did you mean price?");
+    command(2, both, "views try --name pg-totals 1").expect(2, "more than 20,000 rows");
+    command(0, both, "views try --name pg-totals x").expect(0, "no row counts for this key");
+    List<Trial> trials =
+        List.of(
+            trial(both, "pg-totals", List.of(Key.of("4"))),
+            trial(both, "maria-totals", List.of(Key.of("3"))));
+    command(0, both, "apply --wait");
+    for (Trial trial : trials) {
+      Trial.Result result = trial.results().get(0);
+      assertEquals(
+          command(
+                  0,
+                  "",
+                  "signals values " + trial.name() + " " + result.partitionKey() + " --after now")
+              .out()
+              .strip(),
+          result.json().orElseThrow());
+    }
   }
 
   private Trial trial(String yaml, String name, List<Key> keys) {

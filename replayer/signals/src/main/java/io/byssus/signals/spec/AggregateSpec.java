@@ -206,6 +206,11 @@ public record AggregateSpec(
     }
 
     @Override
+    public boolean hasTrials(AggregateSpec spec) {
+      return spec.isOverTable();
+    }
+
+    @Override
     public Needs needs(String name, AggregateSpec spec) {
       return spec.hasItems() ? spec.needs(name).serves(items(name)) : spec.needs(name);
     }

@@ -2,13 +2,11 @@ package io.byssus.views.run;
 
 import com.google.protobuf.ByteString;
 import io.byssus.client.views.DocumentFunction;
-import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.TrialTask;
 import io.byssus.model.Limits;
 import io.byssus.proto.definitions.v1.TrialResult;
 import io.byssus.proto.definitions.v1.TryDefinitionResponse;
-import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.SourceDatabases;
 import io.byssus.tables.SourceWeights;
@@ -60,8 +58,7 @@ public final class ViewTrial {
       throws IOException {
     var spec = (ViewSpec) task.generation().spec();
     var types = new TypeAgreement(task.generation(), context);
-    var databases =
-        new SourceDatabases(name -> source(name, types.databases(), task), context.secrets());
+    SourceDatabases databases = types.databases().after(task.newInputs());
     ViewCatalog catalog = ViewCatalog.read(spec, databases);
     ViewLayout layout =
         catalog.layout(task.yaml(), context.format().getAsInt(), catalog.types(types::results));
@@ -89,17 +86,6 @@ public final class ViewTrial {
           .addAllWarnings(rows.warnings())
           .build();
     }
-  }
-
-  /** A source that is changed together with the view may capture other tables and columns. */
-  private static ChangeSourceSpec source(String name, SourceDatabases running, TrialTask task) {
-    ChangeSourceSpec stored = running.specs().apply(name);
-    var definition = new DefinitionName(ChangeSourceSpec.KIND.name(), name);
-    var next = (ChangeSourceSpec) task.newInputs().getOrDefault(definition, stored);
-    if (!next.origin().equals(stored.origin())) {
-      throw new IllegalStateException(definition + " is not running with its new connection yet");
-    }
-    return next;
   }
 
   private void build(List<RowKey> keys) throws IOException {
