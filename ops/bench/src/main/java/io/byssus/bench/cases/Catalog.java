@@ -13,7 +13,8 @@ import java.util.stream.Stream;
  */
 public final class Catalog {
   /** Each of these names selects all cases that have it as a prefix. */
-  public static final List<String> GROUPS = List.of("tls", "metrics", ManyDefinitions.GROUP);
+  public static final List<String> GROUPS =
+      List.of("tls", "metrics", "load", ManyDefinitions.GROUP);
 
   private Catalog() {}
 
