@@ -35,7 +35,6 @@ final class PartRelay implements StreamObserver<UploadPartRequest> {
   private final PartUploads uploads;
   private final QuotaGate quotas;
   private final ServerCallStreamObserver<UploadPartResponse> loader;
-  private final Runnable onEnd;
   private final String caller = CallerName.current();
 
   // Guarded by this.
@@ -48,14 +47,10 @@ final class PartRelay implements StreamObserver<UploadPartRequest> {
   private boolean ended;
 
   PartRelay(
-      PartUploads uploads,
-      QuotaGate quotas,
-      ServerCallStreamObserver<UploadPartResponse> loader,
-      Runnable onEnd) {
+      PartUploads uploads, QuotaGate quotas, ServerCallStreamObserver<UploadPartResponse> loader) {
     this.uploads = uploads;
     this.quotas = quotas;
     this.loader = loader;
-    this.onEnd = onEnd;
   }
 
   synchronized PartRelay start(ScheduledExecutorService timer) {
@@ -95,8 +90,10 @@ final class PartRelay implements StreamObserver<UploadPartRequest> {
       return staging;
     }
     if (server == null) {
-      server =
+      var call =
           uploads.nextServer().newCall(PartServiceGrpc.getStorePartMethod(), CallOptions.DEFAULT);
+      uploads.admit();
+      server = call;
       server.start(new ServerListener(), new Metadata());
       server.request(1);
     }
@@ -172,8 +169,8 @@ final class PartRelay implements StreamObserver<UploadPartRequest> {
     }
     ended = true;
     stallCheck.cancel(false);
-    onEnd.run();
     if (server != null) {
+      uploads.release();
       server.cancel("the upload has ended", null);
     }
     return true;

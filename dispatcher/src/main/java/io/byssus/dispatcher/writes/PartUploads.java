@@ -53,12 +53,20 @@ public final class PartUploads {
   /** Serves one {@code UploadPart} call. */
   public StreamObserver<UploadPartRequest> open(
       ServerCallStreamObserver<UploadPartResponse> loader) {
+    return new PartRelay(this, quotas, loader).start(timer);
+  }
+
+  /** Takes a place for an upload whose permission has been checked. */
+  void admit() {
     if (!places.tryAcquire()) {
       throw new ByssusException(
           ErrorCode.OVERLOADED,
           "this dispatcher is forwarding " + MAX_UPLOADS + " parts, which is the limit");
     }
-    return new PartRelay(this, quotas, loader, places::release).start(timer);
+  }
+
+  void release() {
+    places.release();
   }
 
   /** The staging namespace of a part. The caller's permission was checked on the name alone. */
