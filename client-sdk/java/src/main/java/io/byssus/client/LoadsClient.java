@@ -4,6 +4,7 @@ import io.byssus.client.admin.NamespaceSwitch;
 import io.byssus.client.internal.RequestChecks;
 import io.byssus.client.internal.admin.NamespaceCodec;
 import io.byssus.client.internal.loads.LoadCalls;
+import io.byssus.model.ByteCount;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.admin.v1.FileLoadServiceGrpc;
 import io.byssus.proto.admin.v1.RenewLoadRequest;
@@ -12,6 +13,8 @@ import io.byssus.proto.admin.v1.RollBackNamespaceRequest;
 import io.byssus.proto.admin.v1.StartFileLoadRequest;
 import io.byssus.proto.admin.v1.StartLoadRequest;
 import io.byssus.proto.admin.v1.SwitchProgress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -72,10 +75,30 @@ public final class LoadsClient {
    *     with the code {@code NO_STORE}, {@code FORMAT_NOT_RAISED} or {@code NOT_SUPPORTED}
    */
   public NamespaceLoad start(String namespace, LoadOptions options) {
-    return startFromFiles(namespace, options).orElseGet(() -> start(namespace));
+    Optional<NamespaceLoad> files = startFromFiles(namespace, options);
+    if (files.isPresent() && options.path() == LoadPath.AUTO) {
+      long needed =
+          Math.min(
+              options.expectedBytes().orElse(MIN_FILE_LOAD_BYTES),
+              PartUploader.maxSpoolBytes(files.get().uploadTarget()));
+      Path spool = options.spoolDirectory();
+      if (!Files.isWritable(spool) || spool.toFile().getUsableSpace() < needed) {
+        options
+            .progress()
+            .accept(
+                "loading through the log, because the spool directory %s has no room for %s"
+                    .formatted(spool, ByteCount.show(needed)));
+        files.get().close();
+        return start(namespace);
+      }
+    }
+    return files.orElseGet(() -> start(namespace));
   }
 
-  /** As {@link #start(String, LoadOptions)}, but returns empty instead of using the log. */
+  /**
+   * As {@link #start(String, LoadOptions)}, for a load whose records other processes upload. It
+   * does not check the spool directory, and returns empty instead of using the log.
+   */
   public Optional<NamespaceLoad> startFromFiles(String namespace, LoadOptions options) {
     RequestChecks.namespaceName(namespace);
     boolean forced = options.path() == LoadPath.FILES;

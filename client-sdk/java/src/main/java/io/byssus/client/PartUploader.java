@@ -142,11 +142,14 @@ public final class PartUploader implements AutoCloseable {
     throw failure.get();
   }
 
+  static long maxSpoolBytes(UploadTarget target) {
+    return (target.shardCount() + 1L) * PartRules.MAX_PART_BYTES;
+  }
+
   private UncheckedIOException spoolFailure(IOException cause) {
     return new UncheckedIOException(
         "cannot spool records in %s, which needs up to %d MiB: %s"
-            .formatted(
-                directory, (target.shardCount() + 1L) * (PartRules.MAX_PART_BYTES >> 20), cause),
+            .formatted(directory, maxSpoolBytes(target) >> 20, cause),
         cause);
   }
 

@@ -233,11 +233,12 @@ final class FileLoadTest {
     admin.admin().createNamespace("loans");
     LoadOptions auto = LoadOptions.defaults();
     assertEquals(
-        List.of(true, true, false, false),
+        List.of(true, true, false, false, false),
         Stream.of(
                 auto,
                 auto.withExpectedBytes(64 << 20),
                 auto.withExpectedBytes((64 << 20) - 1),
+                auto.withSpoolDirectory(folder.resolve("absent")),
                 auto.withPath(LoadPath.LOG))
             .map(FileLoadTest::usesFiles)
             .toList());

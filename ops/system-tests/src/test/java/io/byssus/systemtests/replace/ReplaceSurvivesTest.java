@@ -19,6 +19,7 @@ import io.byssus.client.ByssusClient;
 import io.byssus.client.ByssusClientBuilder;
 import io.byssus.client.ByssusClientException;
 import io.byssus.client.Consistency;
+import io.byssus.client.LoadOptions;
 import io.byssus.client.NamespaceLoad;
 import io.byssus.client.ReadOptions;
 import io.byssus.client.StreamedWriter;
@@ -311,8 +312,10 @@ final class ReplaceSurvivesTest {
     await().until(() -> readOnce().equals(Set.of("saw missed")));
   }
 
+  /** The cluster has no store, so even a load that announces a large table uses the log. */
   private void replace(String next) {
-    try (NamespaceLoad load = client.loads().start(NAMESPACE)) {
+    LoadOptions large = LoadOptions.defaults().withExpectedBytes(1L << 40);
+    try (NamespaceLoad load = client.loads().start(NAMESPACE, large)) {
       write(load, next).commit();
     }
     value = next;
