@@ -39,6 +39,7 @@ final class ExamplesTest {
           "ops/docs/getting-started.md",
           "ops/docs/records.md",
           "ops/docs/replace.md",
+          "ops/docs/large-loads.md",
           "ops/docs/java.md",
           "ops/docs/http.md",
           "ops/docs/sinks.md",
