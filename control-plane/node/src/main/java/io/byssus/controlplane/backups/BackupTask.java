@@ -4,6 +4,7 @@ import com.google.common.collect.Lists;
 import io.byssus.controlplane.leader.LeaderTask;
 import io.byssus.controlplane.leader.LeaderTerm;
 import io.byssus.controlplane.log.LogProvisioner;
+import io.byssus.controlplane.namespaces.PartCollector;
 import io.byssus.controlplane.shards.ShardPlacement;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.LogSwitch;

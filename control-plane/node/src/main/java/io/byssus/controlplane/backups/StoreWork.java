@@ -1,5 +1,6 @@
 package io.byssus.controlplane.backups;
 
+import io.byssus.controlplane.namespaces.PartCollector;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.model.Formats;
 

@@ -1,14 +1,13 @@
 package io.byssus.client.internal.loads;
 
-import io.byssus.client.calls.CallBackoff;
 import io.byssus.client.calls.CallFailure;
 import io.byssus.client.calls.Calls;
 import io.byssus.client.calls.TokenRetry;
 import io.byssus.client.internal.Blocking;
 import io.byssus.client.internal.Failures;
+import io.byssus.clustermap.Backoff;
 import io.byssus.model.ErrorCode;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -22,7 +21,7 @@ final class LoadRetry {
   private final Calls calls;
   private final String requestId;
   private final Consumer<String> progress;
-  private final CallBackoff backoff;
+  private final Backoff backoff;
   private final TokenRetry tokenRetry = new TokenRetry();
   private boolean failing;
   private long failingSince;
@@ -32,7 +31,7 @@ final class LoadRetry {
     this.calls = calls;
     this.requestId = requestId;
     this.progress = progress;
-    this.backoff = calls.backoff();
+    this.backoff = calls.backoffs().get();
     this.reported = calls.now();
   }
 
@@ -54,7 +53,7 @@ final class LoadRetry {
       progress.accept("waiting: " + failure.message());
     }
     try {
-      TimeUnit.NANOSECONDS.sleep(backoff.next(failure));
+      backoff.sleep();
     } catch (InterruptedException e) {
       throw Blocking.interrupted(e);
     }

@@ -1,4 +1,4 @@
-package io.byssus.controlplane.backups;
+package io.byssus.controlplane.namespaces;
 
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.FileLoadPlanner;
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * so a sweep is repeated at growing intervals. The folders of unknown namespaces stay, because a
  * later leader may have started their loads. For one thread.
  */
-final class PartCollector {
+public final class PartCollector {
   private static final Logger log = LoggerFactory.getLogger(PartCollector.class);
   private static final long MIN_INTERVAL_NANOS = Duration.ofSeconds(5).toNanos();
   private static final long MAX_INTERVAL_NANOS = Duration.ofDays(1).toNanos();
@@ -32,13 +32,15 @@ final class PartCollector {
   private long sweptNanos;
   private long intervalNanos;
 
-  PartCollector(ObjectStore store, StoreGuard guard, LongSupplier nanos) {
+  /** A collector that checks the guard before it deletes a folder. */
+  public PartCollector(ObjectStore store, StoreGuard guard, LongSupplier nanos) {
     this.store = store;
     this.guard = guard;
     this.nanos = nanos;
   }
 
-  void turn(ControlPlaneState state) throws IOException {
+  /** Sweeps the store if a load has become collectable, or a repetition is due. */
+  public void turn(ControlPlaneState state) throws IOException {
     List<Integer> ended =
         state.image().namespaces().stream()
             .filter(entry -> entry.hasReplacement() && !swept.contains(id(entry)))
