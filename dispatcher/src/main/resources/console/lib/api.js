@@ -13,11 +13,13 @@ export class ApiError extends Error {
    * @param {string} code the Connect code, such as `not_found`
    * @param {string} message
    * @param {string} reason the name of a byssus.error.v1.ErrorReason; empty if the error has none
+   * @param {{field: string, description: string}[]} violations the invalid fields of the request
    */
-  constructor(code, message, reason = '') {
+  constructor(code, message, reason = '', violations = []) {
     super(message);
     this.code = code;
     this.reason = reason;
+    this.violations = violations;
   }
 }
 
@@ -145,10 +147,14 @@ async function post(method, headers, body, signal) {
   throw failure(await response.json().catch(() => ({ message: `The request failed with HTTP ${response.status}.` })));
 }
 
-/** @param {{code?: string, message?: string, details?: {type: string, debug?: {reason?: string}}[]}} error */
+/**
+ * @param {{code?: string, message?: string,
+ *     details?: {type: string, debug?: {reason?: string, fieldViolations?: ApiError['violations']}}[]}} error
+ */
 function failure({ code = 'unknown', message = code, details = [] }) {
   const info = details.find((detail) => detail.type === 'google.rpc.ErrorInfo');
-  const error = new ApiError(code, message, info?.debug?.reason);
+  const invalid = details.find((detail) => detail.type === 'google.rpc.BadRequest');
+  const error = new ApiError(code, message, info?.debug?.reason, invalid?.debug?.fieldViolations);
   if (code === 'unauthenticated') rejection.set(error);
   return error;
 }

@@ -6,6 +6,7 @@ import { Loaded } from '../../lib/states.js';
 import { TrafficCharts } from '../../lib/traffic.js';
 import { Stat } from '../../lib/ui.js';
 import { Busiest } from '../data/traffic.js';
+import { PipelineSummary } from '../pipelines/overview.js';
 import { FullestDisk } from './disks.js';
 import { ShardGrid } from './grid.js';
 import { Health, useHealth } from './health.js';
@@ -22,6 +23,7 @@ export function Overview() {
   const current = (query) => (query.error ? undefined : query.data);
 
   return html`<${Health} query=${health} />
+    <${PipelineSummary} />
     <${Figures} placement=${current(placement)} sample=${current(traffic)?.samples.at(-1)} backups=${current(health)?.backups} />
     <${Loaded} query=${traffic}>${(/** @type {byssus.admin.v1.GetTrafficResponse} */ data) => html`<${TrafficCharts} traffic=${data} timed="reads timed on servers, writes on dispatchers" />`}<//>
     <${Loaded} query=${placement}>

@@ -3,7 +3,8 @@ import { call } from '../../lib/api.js';
 import { listDefinitions } from '../../lib/definitions.js';
 import { html, useState } from '../../lib/preact.js';
 import { useQuery } from '../../lib/query.js';
-import { href } from '../../lib/router.js';
+import { href, navigate } from '../../lib/router.js';
+import { may } from '../../lib/session.js';
 import { Loaded } from '../../lib/states.js';
 import { Badge, Notice, Page, Tabs } from '../../lib/ui.js';
 import { TableTail } from '../data/tail.js';
@@ -68,7 +69,8 @@ export function DefinitionPage({ kind, name, query }) {
     badge=${html`<${Badge}>${kind}<//>${health && html`<${Badge} tone=${health.tone}>${health.state}<//>`}`}
     actions=${
       health &&
-      html`<${PauseButton} definition=${health.definition} onDone=${paused} />
+      html`${may('MANAGE', keyOf(health.definition)) && html`<button type="button" onClick=${() => navigate(href(['pipelines', 'edit'], { kind, name }))}>Edit</button>`}
+        <${PauseButton} definition=${health.definition} onDone=${paused} />
         ${previous && html`<${RollBack} health=${health} target=${previous} onDone=${reload} />`}`
     }>
     ${health?.definition.pause && retained.map((text) => html`<${Notice} tone="warn" title="While it is paused">${text}<//>`)}

@@ -1,26 +1,29 @@
 // All definitions, as a graph or a table, below the problems that make data stale.
 import { listDefinitions } from '../../lib/definitions.js';
-import { count, plural, rate } from '../../lib/format.js';
+import { count, duration, plural, rate } from '../../lib/format.js';
 import { html, useMemo } from '../../lib/preact.js';
 import { useQuery } from '../../lib/query.js';
-import { href, hrefWith, replaceParameters } from '../../lib/router.js';
+import { href, hrefWith, navigate, replaceParameters } from '../../lib/router.js';
 import { Empty, Loaded } from '../../lib/states.js';
 import { Filter, Table } from '../../lib/table.js';
 import { Badge, Card, Page, Segmented } from '../../lib/ui.js';
 import { Graph } from './graph.js';
-import { assess, keyOf, lagText } from './health.js';
+import { assess, keyOf, lagText, partsOf } from './health.js';
 import { lineage, nodesOf } from './nodes.js';
 import { ProblemNotice } from './problems.js';
 
 /** @typedef {import('./health.js').Health} Health */
 
 const REFRESH_MS = 2000;
+const SUMMARY_MS = 5000;
 const MAX_NOTICES = 3;
+const MAX_HEALTHY = 5;
 
 /** @param {{query: URLSearchParams}} props */
 export function Overview({ query }) {
   const all = useQuery(async (signal) => assess(await listDefinitions({ withStatus: true }, signal)), [], REFRESH_MS);
-  return html`<${Page} title="Pipelines" badge=${all.data && summary(all.data)}>
+  const actions = html`<button type="button" onClick=${() => navigate(href(['pipelines', 'edit']))}>New definition</button>`;
+  return html`<${Page} title="Pipelines" badge=${all.data && summary(all.data)} actions=${actions}>
     <${Loaded} query=${all}>
       ${(/** @type {Health[]} */ data) =>
         data.length > 0
@@ -29,6 +32,19 @@ export function Overview({ query }) {
               A definition is a YAML document that declares a change source, view, signal, sink or merge queue.
             <//><//>`}
     <//>
+  <//>`;
+}
+
+/** The definitions for the console's first page, those with problems first. It is empty if there are none. */
+export function PipelineSummary() {
+  const all = useQuery(async (signal) => assess(await listDefinitions({ withStatus: true }, signal)), [], SUMMARY_MS);
+  if (all.error || !all.data?.length) return null;
+  const affected = all.data.filter(needsAttention);
+  const rows = affected.length > 0 ? affected : all.data.slice(0, MAX_HEALTHY);
+  const actions = html`${summary(all.data)} <a href=${href(['pipelines'])}>Show ${plural(all.data.length, 'definition')}</a>`;
+  return html`<${Card} title="Pipelines" actions=${actions} flush>
+    <${Table} label="Pipelines" columns=${COLUMNS} rows=${rows} parameter="pipelines"
+      rowKey=${(/** @type {Health} */ { definition }) => keyOf(definition)} />
   <//>`;
 }
 
@@ -110,10 +126,18 @@ const COLUMNS = [
   {
     title: 'Problem',
     class: 'clip',
-    cell: ({ problems: [problem], causes: [cause], warnings: [warning] }) => {
-      const text =
-        problem?.text ?? (cause ? `${cause.definition.kind} ${cause.definition.name}: ${cause.text}` : warning);
-      return html`<span title=${text}>${text}</span>`;
-    },
+    cell: (health) => html`<span title=${explain(health)}>${explain(health)}</span>`,
   },
 ];
+
+/**
+ * Why a definition needs attention, or else its first warning.
+ * @param {Health} health
+ */
+function explain({ problems: [problem], causes: [cause], freshness, generation, warnings: [warning] }) {
+  if (problem) return problem.text;
+  if (cause) return `${cause.definition.kind} ${cause.definition.name}: ${cause.text}`;
+  if (freshness?.stale) return freshness.heldBy || `The results are ${duration(freshness.ageMs)} old.`;
+  const queue = partsOf(generation).find(({ reason }) => reason === 'QUEUE_PAUSED' || reason === 'QUEUE_BLOCKED');
+  return queue ? `The queue does not land changes; see 'byssus mq status'. ${queue.progress}` : warning;
+}

@@ -67,7 +67,7 @@ final class DefinitionTrials {
       var name = new DefinitionName(each.getDefinition().getKind(), each.getDefinition().getName());
       CheckedDefinition definition =
           definitions.stream().filter(one -> one.name().equals(name)).findFirst().orElseThrow();
-      AppliedDefinition.Builder result = each.toBuilder();
+      AppliedDefinition.Builder result = each.toBuilder().setCanTry(hasTrials(definition));
       if (hasTrials(definition)
           && each.getChange() != DefinitionChange.UNCHANGED
           && !each.getInPlace()) {
