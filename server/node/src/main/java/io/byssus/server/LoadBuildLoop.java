@@ -116,16 +116,28 @@ final class LoadBuildLoop implements AutoCloseable {
   private Optional<Job> next() {
     changed.visit(shard -> host.find(shard).map(this::addJobs).orElse(false));
     jobs.keySet().removeIf(key -> !isWanted(key));
-    for (Job job : jobs.values()) {
-      if (!job.error.isEmpty() && job.key.isAwaited() && !job.key.replica.halt.isFinal()) {
-        job.key.replica.halted(HaltReason.NEEDS_SNAPSHOT, job.error);
-      }
-    }
+    jobs.values().stream().filter(job -> !job.error.isEmpty()).forEach(this::haltIfAwaited);
     return jobs.values().stream()
         .filter(job -> System.nanoTime() - job.dueNanos >= 0)
         .min(
             Comparator.comparing((Job job) -> !job.key.isAwaited())
                 .thenComparingLong(job -> job.dueNanos));
+  }
+
+  /**
+   * A replica cannot pass a mark whose parts are lost. Each halt starts a way around it: a later
+   * snapshot, or the {@link Rescues} if the namespace was purged, which needs no other replica.
+   */
+  private void haltIfAwaited(Job job) {
+    Replica replica = job.key.replica;
+    if (!job.key.isAwaited() || StorageRetries.hasFailed(replica)) {
+      return;
+    }
+    if (server.map.get().namespacesToDrop().contains(job.key.load.id())) {
+      replica.halted(HaltReason.STORAGE_FAILED, job.error);
+    } else if (!replica.halt.isFinal()) {
+      replica.halted(HaltReason.NEEDS_SNAPSHOT, job.error);
+    }
   }
 
   /** Returns whether the replica must be visited again. {@link ReplicaHost} partitions it. */
