@@ -26,7 +26,7 @@ final class AppliedLoads {
   private static final long REOPEN_SPACING_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final Supplier<Optional<Shard>> shard;
-  private OptionalLong unpartitionedSinceNanos = OptionalLong.empty();
+  private OptionalLong repartitionSinceNanos = OptionalLong.empty();
 
   /** A cache, which is copied on each change. A lost update only costs another lookup. */
   private volatile BitSet applied = new BitSet();
@@ -77,6 +77,11 @@ final class AppliedLoads {
     return files().filter(loads -> !loads.pending().isEmpty()).isPresent();
   }
 
+  /** Whether {@link #needReopening} can become true without another log record. */
+  boolean mayNeedReopening() {
+    return arePending() || files().filter(ShardLoads::needsRepartitioning).isPresent();
+  }
+
   /** Whether a namespace's load from files awaits its mark. */
   boolean isPending(int namespaceId) {
     return files().stream()
@@ -85,21 +90,19 @@ final class AppliedLoads {
   }
 
   /**
-   * Whether the replica must be opened again: to become partitioned for its first load from files,
-   * or to pass a mark whose files are now built.
+   * Whether the replica must be opened again: to change its partitioning, or to pass a mark whose
+   * files are now built.
    *
    * @param rank the server's index among those that hold the shard
    */
   synchronized boolean needReopening(int rank, boolean halted, long nowNanos) {
-    if (!arePending()) {
-      return false;
+    ShardLoads loads = files().orElse(null);
+    if (loads == null || !loads.needsRepartitioning()) {
+      repartitionSinceNanos = OptionalLong.empty();
+      return loads != null && loads.awaited().flatMap(loads::builtBytes).isPresent();
     }
-    ShardLoads loads = files().orElseThrow();
-    if (loads.isPartitioned()) {
-      return loads.awaited().flatMap(loads::builtBytes).isPresent();
-    }
-    long since = unpartitionedSinceNanos.orElse(nowNanos);
-    unpartitionedSinceNanos = OptionalLong.of(since);
+    long since = repartitionSinceNanos.orElse(nowNanos);
+    repartitionSinceNanos = OptionalLong.of(since);
     return !halted && nowNanos - since >= rank * REOPEN_SPACING_NANOS;
   }
 }

@@ -140,10 +140,10 @@ final class LoadBuildLoop implements AutoCloseable {
     }
   }
 
-  /** Returns whether the replica must be visited again. {@link ReplicaHost} partitions it. */
+  /** Returns whether the replica must be visited again. {@link ReplicaHost} reopens it. */
   private boolean addJobs(Replica replica) {
     Optional<ShardLoads> loads = replica.loads.files();
-    if (loads.isPresent() && loads.get().isPartitioned()) {
+    if (loads.isPresent() && !loads.get().needsRepartitioning()) {
       loads.get().pending().stream()
           .map(load -> new Key(replica, loads.get(), load))
           .filter(this::isWanted)
@@ -194,7 +194,7 @@ final class LoadBuildLoop implements AutoCloseable {
         key.load.manifestSha256(),
         build.manifest().getPartsList().stream()
             .collect(Collectors.toMap(LoadPart::getShard, LoadPart::getSize, Long::sum)));
-    job.neededBytes = Math.max(job.neededBytes, 2 * build.partBytes());
+    job.neededBytes = Math.max(job.neededBytes, build.minDiskBytes());
     if (server.room.bytes() < job.neededBytes) {
       throw noRoom(job);
     }

@@ -200,7 +200,7 @@ final class ReplicaHost implements AutoCloseable {
       flushOnceCaughtUp(held);
       return held.state() == ReplicaState.CAUGHT_UP
           && flushed.contains(held)
-          && !held.loads.arePending();
+          && !held.loads.mayNeedReopening();
     }
     return false;
   }

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /**
  * The folder {@code loads} in a shard's directory, with one {@link BuiltLoad} for each load that
- * awaits its mark. The folder stays, and makes the shard open with a partitioner. Thread-safe.
+ * awaits its mark. Thread-safe.
  */
 final class BuiltLoads {
   private final Path folder;
@@ -25,16 +25,9 @@ final class BuiltLoads {
     this.folder = shardDirectory.resolve("loads");
   }
 
-  boolean exists() {
+  /** Whether the shard has ever received files. */
+  boolean wasUsed() {
     return Files.isDirectory(folder);
-  }
-
-  /** Unlike {@link Files#createDirectories}, this does not recreate a shard's lost directory. */
-  synchronized void create() throws IOException {
-    if (!exists()) {
-      Files.createDirectory(folder);
-      AtomicFile.syncDirectory(folder.getParent());
-    }
   }
 
   private Path directory(PendingLoad load) {
@@ -55,7 +48,11 @@ final class BuiltLoads {
 
   /** Moves a finished directory here, in place of a damaged one. */
   synchronized void add(PendingLoad load, Path finished) throws IOException {
-    create();
+    // Unlike createDirectories, this does not recreate a shard's lost directory.
+    if (!wasUsed()) {
+      Files.createDirectory(folder);
+      AtomicFile.syncDirectory(folder.getParent());
+    }
     DataDirectory.deleteTree(directory(load));
     AtomicFile.rename(finished, directory(load));
     read(load);
@@ -79,7 +76,7 @@ final class BuiltLoads {
   synchronized void retain(Supplier<Collection<PendingLoad>> wanted) throws IOException {
     Collection<PendingLoad> loads = wanted.get();
     known.keySet().retainAll(loads);
-    if (!exists()) {
+    if (!wasUsed()) {
       return;
     }
     List<Path> kept = loads.stream().map(this::directory).toList();

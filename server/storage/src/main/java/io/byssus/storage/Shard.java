@@ -64,7 +64,7 @@ public final class Shard implements AutoCloseable {
     this.namespaces = applier.namespaces();
     this.space = new ShardSpace(store, uses, node, this::namespaces);
 
-    this.loads = new ShardLoads(store, uses, node, applier.loads());
+    this.loads = new ShardLoads(store, uses, node, applier.loads(), this::namespaces);
     store.files().opened(applied);
     node.opened(this, store);
   }

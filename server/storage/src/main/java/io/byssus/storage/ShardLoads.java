@@ -8,8 +8,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,31 +23,47 @@ import org.slf4j.LoggerFactory;
 public final class ShardLoads {
   private static final Logger log = LoggerFactory.getLogger(ShardLoads.class);
 
+  /** A partitioned shard has files for each namespace, and reads slow down unless all stay open. */
+  private static final int FILES_PER_NAMESPACE = 4;
+
+  private static final int MAX_NAMESPACES = 256;
+
   private final ShardStore store;
   private final UseCount uses;
   private final SpaceReclaimer reclaimer;
   private final LoadApplier applier;
   private final BuiltLoads built;
+  private final Supplier<Set<Integer>> namespaces;
+  private final int maxNamespaces;
   private List<PendingLoad> swept;
 
-  ShardLoads(ShardStore store, UseCount uses, NodeStorage node, LoadApplier applier) {
+  ShardLoads(
+      ShardStore store,
+      UseCount uses,
+      NodeStorage node,
+      LoadApplier applier,
+      Supplier<Set<Integer>> namespaces) {
     this.store = store;
     this.uses = uses;
     this.reclaimer = node.reclaimer();
     this.applier = applier;
     this.built = store.ingestion().built();
     this.swept = pending();
-    if (store.ingestion().isPartitioned()) {
-      store.ingestion().adjustLimits();
-      try {
-        built.retain(this::pending);
-        for (PendingLoad load : pending()) {
-          built.read(load);
-        }
-      } catch (IOException e) {
-        throw new ReplayHaltedException(
-            HaltReason.STORAGE_FAILED, "the files of loads cannot be read: " + e, e);
+    int tables = node.config().openTables();
+    this.maxNamespaces =
+        tables < 0 ? MAX_NAMESPACES : Math.min(MAX_NAMESPACES, tables / FILES_PER_NAMESPACE);
+    this.namespaces = namespaces;
+    try {
+      built.retain(this::pending);
+      for (PendingLoad load : pending()) {
+        built.read(load);
       }
+    } catch (IOException e) {
+      throw new ReplayHaltedException(
+          HaltReason.STORAGE_FAILED, "the files of loads cannot be read: " + e, e);
+    }
+    if (built.wasUsed()) {
+      store.ingestion().adjustLimits(true);
     }
   }
 
@@ -70,11 +88,23 @@ public final class ShardLoads {
   }
 
   /**
-   * Makes the shard partitioned from its next opening on. Releases before format 5 cannot read it
-   * afterwards, so call this only for a pending load.
+   * Whether to call {@link #partitionAtNextOpen} and open the shard again: for its first load, or
+   * because it has come to hold too many namespaces for the partitioner.
+   */
+  public boolean needsRepartitioning() {
+    return hasFewNamespaces() ? !isPartitioned() && !pending().isEmpty() : isPartitioned();
+  }
+
+  private boolean hasFewNamespaces() {
+    return namespaces.get().size() <= maxNamespaces;
+  }
+
+  /**
+   * Makes the shard partitioned from its next opening on, or not if it has too many namespaces.
+   * Releases before format 5 cannot read a shard that was ever partitioned.
    */
   public void partitionAtNextOpen() throws IOException {
-    built.create();
+    store.ingestion().partitionAtNextOpen(hasFewNamespaces());
   }
 
   /** Splits the files that span a load's namespace. Cancelled if the shard closes first. */

@@ -75,7 +75,7 @@ public final class ShardRescue {
 
   private void run(CompactRangeOptions compaction) {
     try (Options options =
-            new Options(node.options(new BuiltLoads(directory).exists()))
+            new Options(node.options(StoreIngestion.isPartitioned(directory)))
                 .setCreateIfMissing(false)
                 .setDisableAutoCompactions(true);
         ShardStore store = new ShardStore(directory, node, options)) {

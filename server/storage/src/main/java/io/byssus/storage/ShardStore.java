@@ -51,7 +51,7 @@ final class ShardStore implements RecordRows.Rows, AutoCloseable {
   private volatile long lastWriteNanos = lastFlushNanos;
 
   ShardStore(Path directory, NodeStorage node) {
-    this(directory, node, node.options(new BuiltLoads(directory).exists()));
+    this(directory, node, node.options(StoreIngestion.isPartitioned(directory)));
   }
 
   ShardStore(Path directory, NodeStorage node, Options options) {
@@ -67,7 +67,7 @@ final class ShardStore implements RecordRows.Rows, AutoCloseable {
     this.sizes = new StoreSizes(db, damage);
     this.files = new StoreFiles(directory, damage, db);
     this.compactor = new StoreCompactor(db, this);
-    this.ingestion = new StoreIngestion(db, this, node, new BuiltLoads(directory));
+    this.ingestion = new StoreIngestion(db, this, node, directory);
   }
 
   StoreDamage damage() {

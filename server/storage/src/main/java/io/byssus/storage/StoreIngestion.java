@@ -1,5 +1,8 @@
 package io.byssus.storage;
 
+import io.byssus.clustermap.AtomicFile;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -27,27 +30,38 @@ final class StoreIngestion {
   private static final Duration MAX_WAIT = Duration.ofSeconds(30);
   private static final long BYTES_PER_SECOND_OF_WAIT = 1 << 30;
   private static final long POLL_NANOS = 5_000_000;
-
-  /** Half the number of files in level 0 at which RocksDB delays writes. */
-  private static final int CROWDED_FILES = 10;
-
-  private static final int UNLIMITED_FILES = 1 << 20;
+  private static final String PARTITIONED = "PARTITIONED";
 
   private final RocksDB db;
   private final ShardStore store;
   private final StoreCompactor compactor;
   private final NodeStorage node;
+  private final Path directory;
   private final BuiltLoads built;
   private final boolean partitioned;
   private boolean limitsLifted;
 
-  StoreIngestion(RocksDB db, ShardStore store, NodeStorage node, BuiltLoads built) {
+  StoreIngestion(RocksDB db, ShardStore store, NodeStorage node, Path directory) {
     this.db = db;
     this.store = store;
     this.compactor = store.compactor();
     this.node = node;
-    this.built = built;
-    this.partitioned = built.exists();
+    this.directory = directory;
+    this.built = new BuiltLoads(directory);
+    this.partitioned = isPartitioned(directory);
+  }
+
+  /** Whether the store in a directory is to be opened with the partitioner. */
+  static boolean isPartitioned(Path directory) {
+    return Files.exists(directory.resolve(PARTITIONED));
+  }
+
+  void partitionAtNextOpen(boolean wanted) throws IOException {
+    if (wanted) {
+      AtomicFile.write(directory.resolve(PARTITIONED), new byte[0]);
+    } else {
+      Files.deleteIfExists(directory.resolve(PARTITIONED));
+    }
   }
 
   BuiltLoads built() {
@@ -108,7 +122,7 @@ final class StoreIngestion {
     } finally {
       compactor.hold(StoreCompactor.Hold.INGESTION, false);
     }
-    adjustLimits();
+    adjustLimits(true);
   }
 
   private void awaitCompactions(int namespaceId, long bytes) {
@@ -135,27 +149,35 @@ final class StoreIngestion {
   /** Restores the limits once level 0 is compacted. Costs nothing while they are in force. */
   void written() {
     if (limitsLifted) {
-      adjustLimits();
+      adjustLimits(false);
     }
   }
 
-  /** Lifts the limits at which RocksDB stops writes, if a load has landed in level 0. */
-  void adjustLimits() {
-    boolean crowded;
+  /**
+   * If a load may have landed in level 0, keeps its files from counting toward the limits at which
+   * RocksDB delays and stops writes. Later flushes still count.
+   *
+   * @param ingested whether such files may have been added since the last call
+   */
+  void adjustLimits(boolean ingested) {
+    int files;
     try {
-      crowded = Integer.parseInt(db.getProperty("rocksdb.num-files-at-level0")) >= CROWDED_FILES;
+      files = Integer.parseInt(db.getProperty("rocksdb.num-files-at-level0"));
     } catch (RocksDBException e) {
       throw store.damage().failed("count its files", e);
     }
-    if (crowded == limitsLifted) {
+    Options usual = node.options();
+    boolean crowded =
+        files > usual.level0FileNumCompactionTrigger()
+            && files >= usual.level0SlowdownWritesTrigger() / 2;
+    if (crowded ? !ingested : !limitsLifted) {
       return;
     }
-    Options usual = node.options();
+    int excused = crowded ? files : 0;
     compactor.set(
         MutableColumnFamilyOptions.builder()
-            .setLevel0SlowdownWritesTrigger(
-                crowded ? UNLIMITED_FILES : usual.level0SlowdownWritesTrigger())
-            .setLevel0StopWritesTrigger(crowded ? UNLIMITED_FILES : usual.level0StopWritesTrigger())
+            .setLevel0SlowdownWritesTrigger(usual.level0SlowdownWritesTrigger() + excused)
+            .setLevel0StopWritesTrigger(usual.level0StopWritesTrigger() + excused)
             .setSoftPendingCompactionBytesLimit(
                 crowded ? 0 : usual.softPendingCompactionBytesLimit())
             .setHardPendingCompactionBytesLimit(

@@ -22,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -192,6 +193,59 @@ class LoadsTest {
     crash();
     assertEquals(Set.of(0), levelsOfLoad(ID, false));
     assertEquals(Set.of(6), levelsOfLoad(ID + 1, true));
+  }
+
+  @Test
+  void filesThatCrowdLevelZeroDoNotCountUntilTheyAreCompacted() throws IOException {
+    announce(record("a", "1"));
+    build();
+    node.options(true).setDisableAutoCompactions(true);
+    for (int files = 0; files < 12; files++) {
+      put(LogBuilder.rules(100, 1), "key", "value");
+      replay();
+      shard.loads().partitionAtNextOpen();
+      shard.close();
+      open();
+    }
+    int usual = node.options().level0StopWritesTrigger();
+    assertTrue(stopTrigger() >= usual + 12);
+    shard.space().compact(0).join();
+    put(LogBuilder.rules(100, 1), "key", "value");
+    replay();
+    assertEquals(usual, stopTrigger());
+  }
+
+  @Test
+  void onlyAShardWithALoadAndFewNamespacesIsPartitioned() throws IOException {
+    assertFalse(shard.loads().needsRepartitioning());
+    announce(record("a", "1"));
+    repartition();
+    assertTrue(shard.loads().isPartitioned());
+    for (int id = 100; id < 356; id++) {
+      put(LogBuilder.rules(id, 1), "key", "value");
+    }
+    replay();
+    build();
+    repartition();
+    assertFalse(shard.loads().isPartitioned());
+    log.append(load.mark());
+    replay();
+    assertEquals("1", value("a"));
+  }
+
+  private void repartition() throws IOException {
+    assertTrue(shard.loads().needsRepartitioning());
+    shard.close();
+    shard.loads().partitionAtNextOpen();
+    open();
+    assertFalse(shard.loads().needsRepartitioning());
+  }
+
+  private int stopTrigger() throws IOException {
+    String[] names = home.toFile().list((folder, name) -> name.matches("OPTIONS-\\d+"));
+    String options = Files.readString(home.resolve(Collections.max(List.of(names))));
+    return Integer.parseInt(
+        options.replaceFirst("(?s).*level0_stop_writes_trigger=(\\d+).*", "$1"));
   }
 
   /** The shard has a file that spans the load, from its header to another namespace. */

@@ -235,7 +235,7 @@ final class ModelReplica {
   }
 
   void build() throws IOException {
-    if (!isUp() || !shard.loads().isPartitioned()) {
+    if (!isUp() || shard.loads().needsRepartitioning()) {
       return;
     }
     for (PendingLoad load : shard.loads().pending()) {

@@ -51,8 +51,12 @@ public final class LoadBuild {
     return manifest;
   }
 
-  /** The size of the shard's parts. */
-  public long partBytes() {
+  /** The disk space that the build needs at least: the parts, and files of the same size. */
+  public long minDiskBytes() {
+    return 2 * partBytes();
+  }
+
+  private long partBytes() {
     return parts.stream().mapToLong(LoadPart::getSize).sum();
   }
 
@@ -61,7 +65,7 @@ public final class LoadBuild {
     return work - workDone;
   }
 
-  /** The share of {@link #partBytes} that corresponds to the work so far. */
+  /** The share of the parts' size that corresponds to the work so far. */
   public long doneBytes() {
     return (long) (partBytes() * Math.min(1, (double) workDone / Math.max(1, work)));
   }

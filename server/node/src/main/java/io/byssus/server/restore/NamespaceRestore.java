@@ -322,20 +322,20 @@ final class NamespaceRestore {
     replayUntilLoad(cluster, shard, copy, until);
     Optional<PendingLoad> load = copy.loads().awaited();
     if (load.isPresent()) {
-      progress.retry(
-          "building the loaded files of shard " + shard,
-          () -> build(cluster, shard, copy, load.get()));
+      progress.step("building the loaded files of shard " + shard);
+      build(cluster, shard, copy, load.get());
       replayUntilLoad(cluster, shard, copy, until);
     }
   }
 
-  private Shard build(Cluster cluster, int shard, Shard copy, PendingLoad load) throws IOException {
+  private void build(Cluster cluster, int shard, Shard copy, PendingLoad load) throws IOException {
     ObjectStore retrying = retrying(server.store.orElseThrow(this::noStore), shard);
     Path files = server.directory.resolve("load");
     try {
-      new LoadBuild(new LoadStore(retrying, cluster.getClusterId(), load.id()), load, shard)
-          .run(copy.loads(), files, server.storage, UNTIL_CANCELLED, UNTIL_CANCELLED);
-      return copy;
+      var build =
+          new LoadBuild(new LoadStore(retrying, cluster.getClusterId(), load.id()), load, shard);
+      work.requireRoom(build.minDiskBytes());
+      build.run(copy.loads(), files, server.storage, UNTIL_CANCELLED, UNTIL_CANCELLED);
     } catch (DamagedObjectException | InvalidLoadException e) {
       throw new ByssusException(
           ErrorCode.BACKUP_DAMAGED,
