@@ -61,10 +61,11 @@ final class SimulatedClient {
     open++;
     int chance = random.nextInt(100);
     if (chance < 45) {
-      write(workload.order(), this::done);
-      for (int more = simulation.streams ? random.nextInt(3) : 0; more > 0; more--) {
+      Workload.Order first = workload.order();
+      write(first, this::done);
+      for (int more = simulation.streams ? random.nextInt(4) : 0; more > 0; more--) {
         open++;
-        write(workload.order(), () -> open--);
+        write(workload.order(first.namespace()), () -> open--);
       }
     } else if (chance < 52) {
       bareWrite(workload.plainOrder());

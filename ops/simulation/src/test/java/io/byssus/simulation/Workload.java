@@ -103,8 +103,16 @@ final class Workload {
 
   /** Any write. */
   Order order() {
-    Write.Builder write = Write.newBuilder().setPartitionKey(partitionKey());
-    String namespace = namespace();
+    return order(partitionKey(), namespace());
+  }
+
+  /** Any write to a namespace. */
+  Order order(String namespace) {
+    return order(partitionKey(), namespace);
+  }
+
+  private Order order(ByteString partitionKey, String namespace) {
+    Write.Builder write = Write.newBuilder().setPartitionKey(partitionKey);
     boolean versioned = namespace.equals(SIGNALS);
     int kind = random.nextInt(10);
     if (kind < 2 && !versioned) {

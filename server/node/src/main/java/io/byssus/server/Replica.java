@@ -343,6 +343,7 @@ final class Replica implements ReplayTarget {
           .setAgeMs(logEnd.ageMillis(nanoTime.getAsLong()))
           .setBehindMs(logEnd.behindMillis(nanoTime.getAsLong()))
           .setAnswers(answers.sum())
+          .setExtraWrites(open.counts().extraWrites())
           .setRecordsEstimate(open.space().recordsEstimate())
           .setUnflushedBytes(open.space().unflushedBytes())
           .setDiskBytes(open.space().diskBytes());

@@ -54,7 +54,8 @@ final class ReplicaMetrics {
         () -> replica.shardIfOpen().map(Shard::nextOffset).orElse(0L));
     added.gauge(
         "byssus.replica.end.offset", "The last known end offset of the log", replica::endOffset);
-    added.gauge("byssus.replica.lag.records", "The replica's lag, in records", replica::lagRecords);
+    added.gauge(
+        "byssus.replica.lag.records", "The replica's lag, in log records", replica::lagRecords);
     added.gauge(
         "byssus.replica.age.seconds",
         "Time since the replica was last known to be caught up",
@@ -92,7 +93,7 @@ final class ReplicaMetrics {
       Meters meters, Replica replica, String fate, ToLongFunction<ApplyCounts> value) {
     meters.counter(
         "byssus.replica.applied",
-        "Log records applied, by outcome",
+        "Writes and other log records applied, by outcome",
         () -> replica.shardIfOpen().map(Shard::counts).map(value::applyAsLong).orElse(0L),
         "fate",
         fate);

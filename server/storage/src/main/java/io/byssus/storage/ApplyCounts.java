@@ -14,6 +14,7 @@ package io.byssus.storage;
  * @param undecodable records that were no records of Byssus
  * @param other records of every other kind
  * @param removed not log records: what the shard clock had ended and was taken off the disk
+ * @param extraWrites of the writes and copies above, those after the first of their block
  */
 public record ApplyCounts(
     long writes,
@@ -24,4 +25,5 @@ public record ApplyCounts(
     long dropped,
     long undecodable,
     long other,
-    long removed) {}
+    long removed,
+    long extraWrites) {}

@@ -77,6 +77,7 @@ final class ShardApplier {
   private long dropped;
   private long removed;
   private long other;
+  private long extraWrites;
 
   ShardApplier(
       ShardStore store,
@@ -297,6 +298,7 @@ final class ShardApplier {
     changes.advance(position, clockMillis, ChangeTable.maxExpiries(record.hasTick(), count));
     switch (record.getBodyCase()) {
       case WRITE, BLOCK -> {
+        extraWrites += count - 1;
         for (int i = 0; i < count; i++) {
           applyWrite(
               record.getNamespaceId(),
@@ -383,6 +385,15 @@ final class ShardApplier {
 
   ApplyCounts counts() {
     return new ApplyCounts(
-        writes, failed, duplicates, belowFloor, expired, dropped, undecodable, other, removed);
+        writes,
+        failed,
+        duplicates,
+        belowFloor,
+        expired,
+        dropped,
+        undecodable,
+        other,
+        removed,
+        extraWrites);
   }
 }

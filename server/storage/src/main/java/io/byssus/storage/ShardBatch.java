@@ -18,8 +18,6 @@ import org.rocksdb.WriteBatch;
  */
 final class ShardBatch implements RecordRows.Rows {
   private static final byte[] DELETED = new byte[0];
-  private static final Comparator<Change> IN_ORDER =
-      (one, other) -> Arrays.compareUnsigned(one.key(), other.key());
 
   private final ShardStore store;
   private final BatchBytes batch = new BatchBytes();
@@ -34,8 +32,34 @@ final class ShardBatch implements RecordRows.Rows {
    */
   private int readable;
 
-  /** A key and its new value; {@link #DELETED} where it is to go. */
-  private record Change(byte[] key, byte[] value) {}
+  /**
+   * A key and its new value; {@link #DELETED} where it is to go. The key's first 16 bytes decide
+   * most comparisons, without the cache miss of reading the array.
+   */
+  private record Change(byte[] key, byte[] value, long first, long second)
+      implements Comparable<Change> {
+    Change(byte[] key, byte[] value) {
+      this(key, value, word(key, 0), word(key, Long.BYTES));
+    }
+
+    private static long word(byte[] key, int from) {
+      long word = 0;
+      for (int i = from; i < from + Long.BYTES; i++) {
+        word = (word << Byte.SIZE) | (i < key.length ? key[i] & 0xFF : 0);
+      }
+      return word;
+    }
+
+    @Override
+    public int compareTo(Change other) {
+      if (first != other.first) {
+        return Long.compareUnsigned(first, other.first);
+      }
+      return second != other.second
+          ? Long.compareUnsigned(second, other.second)
+          : Arrays.compareUnsigned(key, other.key);
+    }
+  }
 
   /** A key that is equal to others of the same bytes. */
   private static final class Row {
@@ -152,7 +176,7 @@ final class ShardBatch implements RecordRows.Rows {
    * in random order it would walk all levels of the memtable, a cache miss each.
    */
   private void handOver() {
-    changes.sort(IN_ORDER);
+    changes.sort(Comparator.naturalOrder());
     dropCached();
     for (Change change : changes) {
       if (change.value() == DELETED) {

@@ -9,9 +9,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntToDoubleFunction;
+import java.util.function.ToLongFunction;
 
 /**
- * The leader's memory of how much a replica of each shard has to do: the records that come into the
+ * The leader's memory of how much a replica of each shard has to do: the writes that come into the
  * log, and its part of the reads. Not what it is doing: one that catches up would look hot. A busy
  * hour moves shards, and a busy minute does not. Another leader begins anew. Not thread-safe.
  */
@@ -25,18 +26,24 @@ public final class MeasuredLoads implements IntToDoubleFunction {
   private Map<Integer, Count> counted = Map.of();
   private Optional<Long> countedNanos = Optional.empty();
 
-  /** A shard as it was seen: the log's end, and the answers of each replica so far. */
-  private record Count(long logEnd, Map<String, Long> answers) {
-    /** Answers since an earlier sight; a server that began anew counts from 0. */
-    long answersSince(Count before) {
-      return answers.entrySet().stream()
-          .mapToLong(now -> now.getValue() - earlier(before, now.getKey(), now.getValue()))
-          .sum();
+  /** A shard as it was seen: the log's end, and the report of each replica. */
+  private record Count(long logEnd, Map<String, ReplicaReport> reports) {
+    /** The growth of a counter of all replicas; a server that began anew counts from 0. */
+    long since(Count before, ToLongFunction<ReplicaReport> counter) {
+      long sum = 0;
+      for (Map.Entry<String, ReplicaReport> report : reports.entrySet()) {
+        long now = counter.applyAsLong(report.getValue());
+        long then =
+            counter.applyAsLong(before.reports.getOrDefault(report.getKey(), report.getValue()));
+        sum += then <= now ? now - then : now;
+      }
+      return sum;
     }
 
-    private static long earlier(Count before, String server, long now) {
-      long then = before.answers.getOrDefault(server, now);
-      return then <= now ? then : 0;
+    /** The average of what the replicas applied, which blocks raise above 1. */
+    double writesPerRecord(Count before) {
+      long records = since(before, report -> report.getAppliedPosition() & Position.MAX_OFFSET);
+      return 1 + (double) since(before, ReplicaReport::getExtraWrites) / Math.max(1, records);
     }
   }
 
@@ -54,28 +61,28 @@ public final class MeasuredLoads implements IntToDoubleFunction {
 
   private static Count count(ClusterImage image, NodeReports reports, ShardAssignment shard) {
     long logEnd = 0;
-    Map<String, Long> answers = new HashMap<>();
+    Map<String, ReplicaReport> replicas = new HashMap<>();
     for (String server : shard.getReplicasList()) {
       Optional<ReplicaReport> report =
           image.node(server).flatMap(node -> reports.replica(node, shard.getShard()));
       if (report.isPresent()) {
         long applied = report.get().getAppliedPosition() & Position.MAX_OFFSET;
         logEnd = Math.max(logEnd, applied + report.get().getLagRecords());
-        answers.put(server, report.get().getAnswers());
+        replicas.put(server, report.get());
       }
     }
-    return new Count(logEnd, answers);
+    return new Count(logEnd, replicas);
   }
 
   private void measure(Map<Integer, Count> counts, double seconds) {
     counts.forEach(
         (shard, now) -> {
           Count before = counted.get(shard);
-          if (before == null || before.answers.isEmpty() || now.answers.isEmpty()) {
+          if (before == null || before.reports.isEmpty() || now.reports.isEmpty()) {
             return;
           }
-          double written = Math.max(0, now.logEnd - before.logEnd);
-          double read = (double) now.answersSince(before) / now.answers.size();
+          double written = Math.max(0, now.logEnd - before.logEnd) * now.writesPerRecord(before);
+          double read = (double) now.since(before, ReplicaReport::getAnswers) / now.reports.size();
           loads.merge(
               shard,
               (written + read) / seconds,
@@ -83,7 +90,7 @@ public final class MeasuredLoads implements IntToDoubleFunction {
         });
   }
 
-  /** Records and reads a second; 0 where a shard was not measured yet. */
+  /** Writes and reads a second; 0 where a shard was not measured yet. */
   @Override
   public double applyAsDouble(int shard) {
     return loads.getOrDefault(shard, 0.0);

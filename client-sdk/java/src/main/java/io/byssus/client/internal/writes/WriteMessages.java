@@ -19,7 +19,7 @@ import java.util.function.Consumer;
  */
 final class WriteMessages {
   /** Messages are limited, so that the dispatcher can start on the first writes early. */
-  private static final int MAX_WRITES = 1_000;
+  static final int MAX_WRITES = 1_000;
 
   private static final long MAX_BYTES = 512 * 1024;
 

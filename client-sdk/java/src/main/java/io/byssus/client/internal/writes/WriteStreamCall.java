@@ -57,6 +57,7 @@ final class WriteStreamCall implements Attempt.Listener<WriteStreamResponse> {
   /** The queued and unanswered writes of one {@link WriteTarget.Queue}. */
   private static final class Lane {
     final ArrayDeque<OpenWrite> queued = new ArrayDeque<>();
+    final BulkPace pace = new BulkPace();
     int writes;
     long bytes;
   }
@@ -117,7 +118,9 @@ final class WriteStreamCall implements Attempt.Listener<WriteStreamResponse> {
       expectResponse();
     }
     write.dispatcher = dispatcher;
-    lanes.computeIfAbsent(write.queue(), queue -> new Lane()).queued.add(write);
+    Lane lane = lanes.computeIfAbsent(write.queue(), queue -> new Lane());
+    lane.queued.add(write);
+    lane.pace.queued(loop.now());
   }
 
   /** Sends queued writes, as far as the window and the connection allow. */
@@ -145,7 +148,8 @@ final class WriteStreamCall implements Attempt.Listener<WriteStreamResponse> {
   /** Returns whether the lane is empty afterwards. */
   private boolean flush(Lane lane) {
     // A full lane resumes when a part of it is free, or each result would start a message.
-    if (lane.writes <= maxWrites() - maxWrites() / 4) {
+    if (lane.writes <= maxWrites() - maxWrites() / 4 && !pauses(lane)) {
+      int before = lane.writes;
       while (!lane.queued.isEmpty()) {
         OpenWrite write = lane.queued.peek();
         if (write.deadline() - loop.now() <= 0) {
@@ -159,8 +163,18 @@ final class WriteStreamCall implements Attempt.Listener<WriteStreamResponse> {
         }
         lane.queued.poll();
       }
+      if (lane.writes > before) {
+        lane.pace.sent(lane.writes - before, loop.now());
+      }
     }
     return lane.writes == 0 && lane.queued.isEmpty();
+  }
+
+  private boolean pauses(Lane lane) {
+    return !lane.queued.isEmpty()
+        && lane.queued.peek().isBulk()
+        && lane.queued.size() < WriteMessages.MAX_WRITES
+        && lane.pace.pauses(lane.writes > 0, loop.now(), loop::flushAt);
   }
 
   private int maxWrites() {
@@ -206,6 +220,7 @@ final class WriteStreamCall implements Attempt.Listener<WriteStreamResponse> {
       return null;
     }
     Lane lane = lanes.get(write.queue());
+    lane.pace.answered(loop.now());
     lane.writes--;
     lane.bytes -= write.windowBytes;
     unansweredBytes -= write.windowBytes;

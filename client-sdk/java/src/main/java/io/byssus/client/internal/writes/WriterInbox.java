@@ -103,6 +103,15 @@ final class WriterInbox {
     }
   }
 
+  /** Runs a step at this time, even if there is no task. */
+  void stepAt(long time) {
+    try {
+      thread.schedule(() -> post(() -> {}), time - nanoTime.getAsLong(), TimeUnit.NANOSECONDS);
+    } catch (RejectedExecutionException e) {
+      // The client is closed, and the last task ends every write.
+    }
+  }
+
   private void ring() {
     post(
         () -> {

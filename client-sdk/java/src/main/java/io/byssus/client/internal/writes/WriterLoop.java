@@ -185,6 +185,11 @@ public final class WriterLoop implements LiveCalls.Call {
     inbox.alarmBy(time - noSweepBefore < 0 ? noSweepBefore : time);
   }
 
+  /** Requests a step, and so a flush of the streams, at this time. */
+  void flushAt(long time) {
+    inbox.stepAt(time);
+  }
+
   private void sweep() {
     List<OpenWrite> open = openWrites();
     noSweepBefore =
