@@ -3,6 +3,7 @@ package io.byssus.client;
 import io.byssus.client.admin.NamespaceSwitch;
 import io.byssus.client.internal.RequestChecks;
 import io.byssus.client.internal.admin.NamespaceCodec;
+import io.byssus.client.internal.loads.FileLoad;
 import io.byssus.client.internal.loads.LoadCalls;
 import io.byssus.model.ByteCount;
 import io.byssus.model.ErrorCode;
@@ -148,7 +149,16 @@ public final class LoadsClient {
     String namespace = request.getNamespace();
     var response =
         client.call(timeout, FileLoadServiceGrpc.getStartFileLoadMethod(), request.build());
-    var files = Optional.of(new FileLoad(calls(options), namespace, response, options));
+    LoadCalls calls = calls(options);
+    var files =
+        Optional.of(
+            new FileLoad(
+                calls,
+                namespace,
+                response,
+                options,
+                (target, stored) ->
+                    new PartUploader(calls, target, options.spoolDirectory(), stored)));
     return new NamespaceLoad(
         client, deadline, namespace, response.getStaging(), response.getKeepMs(), files);
   }

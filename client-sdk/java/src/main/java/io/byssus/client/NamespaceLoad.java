@@ -6,6 +6,7 @@ import io.byssus.client.calls.CallFailure;
 import io.byssus.client.calls.Durations;
 import io.byssus.client.internal.Failures;
 import io.byssus.client.internal.admin.NamespaceCodec;
+import io.byssus.client.internal.loads.FileLoad;
 import io.byssus.clustermap.Threads;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.admin.v1.AbortLoadRequest;
@@ -154,7 +155,7 @@ public final class NamespaceLoad implements AutoCloseable {
    * @throws IllegalStateException unless the load {@link #usesFiles}
    */
   public UploadTarget uploadTarget() {
-    return requireFiles().target;
+    return requireFiles().target();
   }
 
   /**
@@ -177,7 +178,7 @@ public final class NamespaceLoad implements AutoCloseable {
    * @param fraction returns how much of the input has been read, from 0 to 1, on another thread
    */
   public void trackInput(DoubleSupplier fraction) {
-    files.ifPresent(load -> load.inputFraction = fraction);
+    files.ifPresent(load -> load.trackInput(fraction));
   }
 
   /**
@@ -191,7 +192,7 @@ public final class NamespaceLoad implements AutoCloseable {
       var method = FileLoadServiceGrpc.getStartFileLoadMethod();
       String step = client.call(deadline, method, files.get().renewal()).getWork().getStep();
       if (files.get().isUploading()) {
-        files.get().options.progress().accept(step);
+        files.get().options().progress().accept(step);
       }
       return;
     }

@@ -119,7 +119,7 @@ public final class PartUploader implements AutoCloseable {
   }
 
   /** The share of the spooled records that has been uploaded. May be called on any thread. */
-  double uploadedFraction() {
+  public double uploadedFraction() {
     return Math.min(1, (double) uploadedBytes / Math.max(1, spooledBytes));
   }
 

@@ -106,7 +106,7 @@ final class MeasuredShard implements AutoCloseable {
   /** Throws where an entry of the log has not had its effect. */
   void requireAllApplied() {
     ApplyCounts counts = shard.counts();
-    if (counts.writes() + counts.other() != log.entries()) {
+    if (counts.writes() - counts.extraWrites() + counts.other() != log.entries()) {
       throw new IllegalStateException(
           "the shard did not apply all "
               + log.entries()

@@ -17,6 +17,7 @@ import io.byssus.proto.log.v1.Operation;
 import io.byssus.proto.log.v1.Tick;
 import io.byssus.proto.log.v1.Write;
 import io.byssus.wal.LogEntry;
+import java.util.stream.IntStream;
 
 /**
  * What stands in the log: every kind of record, and every kind of write that a shard does something
@@ -44,6 +45,8 @@ public enum RecordKind {
   DELETE_VERSION,
   /** By one. */
   INCREMENT,
+  /** Ten puts in one log record. */
+  BLOCK,
   /** New rules for a namespace that there is. */
   NAMESPACE_CONFIG,
   /** Of namespaces of which the shard holds nothing. */
@@ -57,6 +60,7 @@ public enum RecordKind {
   /** Without computing the digest, which happens on another thread. */
   DIGEST;
 
+  private static final int BLOCK_WRITES = 10;
   private static final int KEPT_VERSIONS = 10;
   private static final long TTL_MILLIS = 3_600_000;
 
@@ -89,6 +93,19 @@ public enum RecordKind {
               LogRecord.newBuilder()
                   .setNamespaceDrop(NamespaceDrop.getDefaultInstance())
                   .setNamespaceId(values().length + 1 + (int) number));
+      case BLOCK ->
+          log.block(
+              rules(),
+              IntStream.range(0, BLOCK_WRITES)
+                  .mapToObj(
+                      i ->
+                          Write.newBuilder()
+                              .setPartitionKey(key)
+                              .addOperations(
+                                  operation(number, value)
+                                      .setSortKey(ByteString.copyFromUtf8("s" + i)))
+                              .build())
+                  .toList());
       case INCARNATION_START -> log.start();
       case BARRIER -> log.next(LogRecord.newBuilder().setBarrier(Barrier.getDefaultInstance()));
       case DIGEST ->

@@ -1,6 +1,7 @@
 package io.byssus.bench.inner;
 
 import io.byssus.model.Formats;
+import io.byssus.model.WriteBlocks;
 import io.byssus.proto.log.v1.ConflictRule;
 import io.byssus.proto.log.v1.IncarnationStart;
 import io.byssus.proto.log.v1.LogRecord;
@@ -9,6 +10,7 @@ import io.byssus.proto.log.v1.Write;
 import io.byssus.proto.log.v1.WriterStamp;
 import io.byssus.storage.ShardIdentity;
 import io.byssus.wal.LogEntry;
+import java.util.List;
 
 /**
  * Makes the log of one shard, entry by entry, as one writer and a broker without delay would. Not
@@ -45,7 +47,11 @@ public final class ShardLog {
   /** The next entry: a record of any kind, without a stamp. */
   public LogEntry next(LogRecord.Builder record) {
     byte[] bytes =
-        record.setFormatVersion(Formats.FIRST).setWriterTimeMs(nowMillis).build().toByteArray();
+        record
+            .setFormatVersion(Math.max(Formats.FIRST, record.getFormatVersion()))
+            .setWriterTimeMs(nowMillis)
+            .build()
+            .toByteArray();
     return new LogEntry(offset++, 0, nowMillis, bytes);
   }
 
@@ -65,6 +71,24 @@ public final class ShardLog {
   /** The next entry: a write under rules that the log has brought. */
   public LogEntry write(NamespaceRules rules, Write write) {
     return next(stamped(rules, write));
+  }
+
+  /** The next entry: writes that share a record. */
+  LogEntry block(NamespaceRules rules, List<Write> writes) {
+    WriteBlocks.Builder block = new WriteBlocks.Builder();
+    for (Write write : writes) {
+      sequence++;
+      WriterStamp stamp = stamp(sequence, nowMillis);
+      if (!block.reserve(write, stamp)) {
+        throw new IllegalArgumentException("the writes do not fit into one block");
+      }
+      block.add(write, stamp);
+    }
+    return next(
+        block.setBody(
+            LogRecord.newBuilder()
+                .setNamespaceId(rules.getNamespaceId())
+                .setRulesVersion(rules.getVersion())));
   }
 
   private LogRecord.Builder stamped(NamespaceRules rules, Write write) {

@@ -62,7 +62,9 @@ class InnerLoopsTest {
 
   @Test
   void everyKindOfRecordAndOfActionOfTheLogIsAmongThoseApplied() throws Exception {
-    Set<LogRecord.BodyCase> bodies = EnumSet.of(LogRecord.BodyCase.BODY_NOT_SET);
+    // LOAD_FILES needs an object store, and the case load measures it.
+    Set<LogRecord.BodyCase> bodies =
+        EnumSet.of(LogRecord.BodyCase.BODY_NOT_SET, LogRecord.BodyCase.LOAD_FILES);
     Set<Operation.ActionCase> actions = EnumSet.of(Operation.ActionCase.ACTION_NOT_SET);
     ShardLog log = new ShardLog(1);
     ByteString some = ByteString.copyFromUtf8("some");

@@ -1,7 +1,10 @@
-package io.byssus.client;
+package io.byssus.client.internal.loads;
 
 import com.google.protobuf.ByteString;
-import io.byssus.client.internal.loads.LoadCalls;
+import io.byssus.client.LoadOptions;
+import io.byssus.client.PartUploader;
+import io.byssus.client.UploadTarget;
+import io.byssus.client.UploadedPart;
 import io.byssus.proto.admin.v1.CommitFileLoadRequest;
 import io.byssus.proto.admin.v1.CommitFileLoadResponse;
 import io.byssus.proto.admin.v1.ShardParts;
@@ -13,21 +16,31 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.DoubleSupplier;
 
-/** The state that a {@link NamespaceLoad} has only if it loads from files. */
-final class FileLoad {
-  final UploadTarget target;
-  final LoadOptions options;
-  volatile DoubleSupplier inputFraction = () -> 0;
-
+/** The state that a {@code NamespaceLoad} has only if it loads from files. */
+public final class FileLoad {
+  private final UploadTarget target;
+  private final LoadOptions options;
+  private final BiFunction<UploadTarget, Set<ByteString>, PartUploader> uploaders;
+  private volatile DoubleSupplier inputFraction = () -> 0;
   private final LoadCalls calls;
   private final Set<ByteString> stored;
   private final List<UploadedPart> added = new ArrayList<>();
   private volatile PartUploader uploader;
   private volatile boolean committed;
 
-  FileLoad(LoadCalls calls, String namespace, StartFileLoadResponse started, LoadOptions options) {
+  /**
+   * The function {@code uploaders} creates an uploader that skips the parts with the given hashes.
+   */
+  public FileLoad(
+      LoadCalls calls,
+      String namespace,
+      StartFileLoadResponse started,
+      LoadOptions options,
+      BiFunction<UploadTarget, Set<ByteString>, PartUploader> uploaders) {
+    this.uploaders = uploaders;
     this.calls = calls;
     this.options = options;
     this.stored = Set.copyOf(started.getStoredPartsList());
@@ -39,15 +52,27 @@ final class FileLoad {
             started.getStaging().getSpec().getConflictRule() == ConflictRule.VERSION);
   }
 
-  PartUploader uploader() {
+  public UploadTarget target() {
+    return target;
+  }
+
+  public LoadOptions options() {
+    return options;
+  }
+
+  public void trackInput(DoubleSupplier fraction) {
+    inputFraction = fraction;
+  }
+
+  public PartUploader uploader() {
     requireOpen();
     if (uploader == null) {
-      uploader = new PartUploader(calls, target, options.spoolDirectory(), stored);
+      uploader = uploaders.apply(target, stored);
     }
     return uploader;
   }
 
-  void add(List<UploadedPart> parts) {
+  public void add(List<UploadedPart> parts) {
     requireOpen();
     added.addAll(parts);
   }
@@ -58,12 +83,12 @@ final class FileLoad {
     }
   }
 
-  boolean isUploading() {
+  public boolean isUploading() {
     return !committed;
   }
 
   /** Reading a record and uploading it count as half of its work each. */
-  StartFileLoadRequest renewal() {
+  public StartFileLoadRequest renewal() {
     double read = Math.max(0, Math.min(1, inputFraction.getAsDouble()));
     return StartFileLoadRequest.newBuilder()
         .setNamespace(target.namespace())
@@ -73,12 +98,12 @@ final class FileLoad {
   }
 
   /** Uploads the spooled records, and returns the parts of this process. */
-  List<UploadedPart> flush() {
+  public List<UploadedPart> flush() {
     return uploader == null ? List.of() : uploader.finish();
   }
 
   /** Commits the list of parts unless an earlier call has, and waits for a few seconds. */
-  CommitFileLoadResponse commit() {
+  public CommitFileLoadResponse commit() {
     CommitFileLoadRequest.Builder request =
         CommitFileLoadRequest.newBuilder()
             .setNamespace(target.namespace())
@@ -101,7 +126,7 @@ final class FileLoad {
     return response;
   }
 
-  void close() {
+  public void close() {
     if (uploader != null) {
       uploader.close();
     }
