@@ -2,7 +2,7 @@
 
 The modules that protoc generates need a protobuf and a grpcio at least as new as itself, so the
 package's requirements would depend on the day of the build. Therefore protoc supplies only descriptors
-and type hints, and the modules come from the templates below. See decision 0099.
+and type hints, and the modules come from the templates below. See decision 0083.
 """
 
 import subprocess

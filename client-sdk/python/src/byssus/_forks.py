@@ -2,7 +2,7 @@
 
 A fork copies gRPC's state, but not its threads. gRPC's own fork handlers start new ones, but whether
 they run depends on its version, its build and its settings. This module therefore observes the threads,
-which is possible only on Linux. See decision 0099.
+which is possible only on Linux. See decision 0083.
 """
 
 import contextlib
