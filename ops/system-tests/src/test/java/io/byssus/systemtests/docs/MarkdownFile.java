@@ -103,15 +103,14 @@ public record MarkdownFile(
     return line.substring(0, line.indexOf('`'));
   }
 
+  static String anchor(String heading) {
+    return heading.toLowerCase(Locale.ROOT).replaceAll("[^\\p{L}\\p{N}_ -]", "").replace(' ', '-');
+  }
+
   private void readText(String line) {
     Matcher heading = HEADING.matcher(line);
     if (heading.matches()) {
-      String anchor =
-          heading
-              .group(1)
-              .toLowerCase(Locale.ROOT)
-              .replaceAll("[^\\p{L}\\p{N}_ -]", "")
-              .replace(' ', '-');
+      String anchor = anchor(heading.group(1));
       int repeat = 0;
       while (!anchors.add(repeat == 0 ? anchor : anchor + "-" + repeat)) {
         repeat++;

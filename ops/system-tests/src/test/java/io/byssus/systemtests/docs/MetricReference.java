@@ -3,6 +3,7 @@ package io.byssus.systemtests.docs;
 import static io.byssus.systemtests.compat.MetricFacts.NAME;
 import static io.byssus.systemtests.compat.MetricFacts.REGISTERS_METERS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.byssus.systemtests.JavaSource;
 import io.byssus.systemtests.SourceTree;
@@ -34,7 +35,7 @@ final class MetricReference {
   private MetricReference() {}
 
   static Page generate(SourceTree tree) {
-    Map<String, List<String>> rows = new TreeMap<>();
+    Map<String, String> rows = new TreeMap<>();
     Set<String> names = new TreeSet<>();
     for (JavaSource source : tree.mainSources()) {
       if (REGISTERS_METERS.matcher(source.text()).find()) {
@@ -52,23 +53,25 @@ final class MetricReference {
             "Metrics",
             "Each process serves these in the Prometheus format at `/metrics` on its metrics"
                 + " address, beside the JVM's own. [`ops/dashboards`](../../dashboards) has"
-                + " dashboards and alert rules.");
-    page.table(List.of("name", "type", "meaning"), List.copyOf(rows.values()));
+                + " dashboards and alert rules. A name that ends in `_total` is a counter, timers"
+                + " are marked, and all others are gauges.");
+    page.list(List.copyOf(rows.values()));
     return page;
   }
 
-  private static List<String> row(MatchResult meter) {
+  private static String row(MatchResult meter) {
     String call = meter.group(1).toLowerCase(Locale.ROOT);
     String name = meter.group(2).replace('.', '_');
     String meaning = Page.plain(meter.group(3).replaceAll("\"\\s*\\+\\s*\"|^\"|\"$", ""));
     if (call.contains("counter")) {
-      return List.of(Page.code(name + "_total"), "counter", meaning);
+      return Page.item(name + "_total", "", meaning);
     }
+    assertFalse(name.endsWith("_total"), name + " has the suffix of a counter");
     if (call.endsWith(".seconds")) {
-      return List.of(Page.code(name + "_seconds"), "gauge", meaning);
+      return Page.item(name + "_seconds", "", meaning);
     }
     return call.contains("timer") || call.contains("latency")
-        ? List.of(Page.code(name + "_seconds"), "timer", meaning)
-        : List.of(Page.code(name), "gauge", meaning);
+        ? Page.item(name + "_seconds", "timer", meaning)
+        : Page.item(name, "", meaning);
   }
 }

@@ -1,9 +1,12 @@
 package io.byssus.systemtests.docs;
 
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** Builds a generated Markdown page. */
 final class Page {
+  private static final Pattern WORD = Pattern.compile("\\S*\\w\\S*");
+
   private final StringBuilder text = new StringBuilder();
 
   Page(String title, String introduction) {
@@ -28,6 +31,10 @@ final class Page {
     }
   }
 
+  void list(List<String> items) {
+    paragraph(String.join("\n", items.stream().map(item -> "- " + item).toList()));
+  }
+
   void table(List<String> columns, List<List<String>> rows) {
     if (!rows.isEmpty()) {
       text.append('\n');
@@ -44,6 +51,21 @@ final class Page {
 
   static String code(String value) {
     return "`" + value + "`";
+  }
+
+  /** An item of a list: a name, a note in parentheses unless it is empty, and the meaning. */
+  static String item(String name, String note, String meaning) {
+    return code(name) + (note.isEmpty() ? "" : " (" + note + ")") + ": " + meaning;
+  }
+
+  /** Links to a heading of the same page. */
+  static String link(String label, String heading) {
+    return "[" + label + "](#" + MarkdownFile.anchor(heading) + ")";
+  }
+
+  /** Counts words, but not punctuation such as the borders of a table. */
+  static long words(String markdown) {
+    return WORD.matcher(markdown).results().count();
   }
 
   /** Makes one line of plain text that Markdown renders as it is. */

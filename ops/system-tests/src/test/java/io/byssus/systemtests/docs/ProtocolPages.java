@@ -14,11 +14,14 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The pages of RPCs and errors, from the comments of the {@code .proto} files. */
@@ -44,25 +47,14 @@ final class ProtocolPages {
             "Every dispatcher serves these gRPC services. The `.proto` files, in `proto` of the"
                 + " distribution and `proto/src/main/protobuf` of the sources, describe each field."
                 + " The [permission](../operations/access.md#roles) applies if security is"
-                + " enforced.");
+                + " enforced; one without a resource applies to the definitions concerned.");
     for (Path file : publicFiles(root.resolve(SOURCES))) {
       String source = Files.readString(file);
       String name = PACKAGE.matcher(source).results().findFirst().orElseThrow().group(1);
       for (MatchResult service : SERVICE.matcher(source).results().toList()) {
         page.heading(2, name + "." + service.group(2));
-        page.paragraph(text(service.group(1)));
-        page.table(
-            List.of("method", "streams", "permission", "meaning"),
-            RPC.matcher(service.group(3))
-                .results()
-                .map(
-                    rpc ->
-                        List.of(
-                            Page.code(rpc.group(2)),
-                            streams(rpc),
-                            permission(rpc.group(5)),
-                            text(rpc.group(1))))
-                .toList());
+        page.paragraph(text(service.group(1)).replace(" Served by every dispatcher.", ""));
+        addMethods(page, RPC.matcher(service.group(3)).results().toList());
       }
     }
     return page;
@@ -111,15 +103,15 @@ final class ProtocolPages {
     String source =
         Files.readString(root.resolve(SOURCES).resolve("definitions/v1/definitions.proto"));
     for (EnumDescriptor type : PartStatus.getDescriptor().getEnumTypes()) {
-      List<List<String>> rows = new ArrayList<>();
+      List<String> items = new ArrayList<>();
       for (EnumValueDescriptor code : type.getValues().subList(1, type.getValues().size())) {
         Matcher value =
             Pattern.compile("(?m)" + COMMENT + "^ {4}" + code.getName() + " = ").matcher(source);
         assertTrue(value.find(), code + " is not in the .proto file");
-        rows.add(List.of(Page.code(code.getName()), text(value.group(1))));
+        items.add(Page.item(code.getName(), "", text(value.group(1))));
       }
       page.heading(2, type.getName() + "s");
-      page.table(List.of(type.getName().toLowerCase(Locale.ROOT), "meaning"), rows);
+      page.list(items);
     }
     return page;
   }
@@ -134,11 +126,30 @@ final class ProtocolPages {
     }
   }
 
-  private static String streams(MatchResult rpc) {
-    if (rpc.group(3) == null) {
-      return rpc.group(4) == null ? "" : "responses";
+  /** States the most frequent permission once, and others beside their methods. */
+  private static void addMethods(Page page, List<MatchResult> rpcs) {
+    List<String> permissions = rpcs.stream().map(rpc -> permission(rpc.group(5))).toList();
+    String usual =
+        Collections.max(
+            permissions, Comparator.comparingInt(p -> Collections.frequency(permissions, p)));
+    boolean exceptions = !permissions.stream().allMatch(usual::equals);
+    page.paragraph("Permission" + (exceptions ? ", unless stated: " : ": ") + usual + ".");
+    List<String> items = new ArrayList<>();
+    for (MatchResult rpc : rpcs) {
+      String notes =
+          Stream.of(streaming(rpc), permission(rpc.group(5)))
+              .filter(note -> !note.isEmpty() && !note.equals(usual))
+              .collect(Collectors.joining("; "));
+      items.add(Page.item(rpc.group(2), notes, text(rpc.group(1))));
     }
-    return rpc.group(4) == null ? "requests" : "both";
+    page.list(items);
+  }
+
+  private static String streaming(MatchResult rpc) {
+    if (rpc.group(3) == null) {
+      return rpc.group(4) == null ? "" : "server streaming";
+    }
+    return rpc.group(4) == null ? "client streaming" : "bidirectional streaming";
   }
 
   private static String permission(String option) {
@@ -153,7 +164,7 @@ final class ProtocolPages {
     }
     String level = rule.getLevel().name().toLowerCase(Locale.ROOT);
     if (rule.getResource().isEmpty()) {
-      return Page.code(level) + " on the definitions concerned";
+      return Page.code(level);
     }
     return Page.code(
         level + " " + rule.getResource() + (rule.getResource().equals("cluster") ? "" : "/NAME"));
