@@ -217,8 +217,9 @@ public record AggregateSpec(
 
     @Override
     public Map<String, Integer> settingFormats(AggregateSpec spec) {
-      if (spec.atomicity().isPresent() || spec.readsS3() || spec.publishing().isPresent()) {
-        return super.settingFormats(spec);
+      Map<String, Integer> shared = super.settingFormats(spec);
+      if (shared.values().stream().anyMatch(format -> format > TableInput.FORMAT)) {
+        return shared;
       }
       if (spec.isOverTable()) {
         return spec.hasItems()
