@@ -262,6 +262,43 @@ final class RemoteTopicsTest {
   }
 
   @Test
+  void aCopyThatLacksOldEventsDoesNotReplaceAMirrorAndADeletedCopyStopsNoOther() {
+    create("orders", 1);
+    create("retired", 1);
+    send("orders", 0, "ada", 3);
+    var before = Map.of(new TopicPartition("orders", 0), RecordsToDelete.beforeOffset(2));
+    Topics.get(other.topics().admin().deleteRecords(before).all(), "delete records");
+    String settings = "user: kafka.key, time: kafka.timestamp, partitions: 1, topic: ";
+    try (Topics topics = local().topics("local")) {
+      topics.create("mirrored", 1, Map.of());
+      send(local(), "mirrored", 0, "ada", 3, 0);
+      apply("Signal", "orders", settings + "mirrored");
+      applySource("sales", other.address(), LOGIN + ", topics: [orders, retired]");
+      awaitCount("orders", "ada", 3);
+
+      apply("Signal", "orders", settings + "sales/orders");
+      awaitStatus(
+          "Signal", "orders", "sales/orders had lost its oldest events before it was copied");
+      assertEquals(3, values("orders", "ada").size());
+      apply("Signal", "orders", settings + "sales/orders, partial: true");
+      awaitCount("orders", "ada", 1);
+      apply("Signal", "orders", settings + "sales/orders, value: '7'");
+      await().untilAsserted(() -> assertEquals(List.of("{\"value\":7}"), values("orders", "ada")));
+
+      other.topics().delete("retired"::equals);
+      awaitStatus(SOURCE, "sales", "has no topic retired");
+      topics.delete(name -> name.endsWith("kafka-source.sales.retired"));
+      Instant deleted = Instant.now();
+      await().until(() -> asOf("Signal", "orders").isAfter(deleted));
+      send("orders", 0, "bob", 1);
+      awaitCount("orders", "bob", 1);
+
+      client.definitions().delete(SOURCE, "sales");
+      await().until(() -> topics.names().stream().noneMatch(name -> name.contains("source.sales")));
+    }
+  }
+
+  @Test
   void wrongSettingsAreNamedAndAnotherClusterMustBeConfirmed() {
     create("moved", 1);
     send("moved", 0, "ada", 2);

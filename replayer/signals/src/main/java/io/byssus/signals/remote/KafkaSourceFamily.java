@@ -43,6 +43,7 @@ public final class KafkaSourceFamily implements Family {
       topics.delete(
           topic ->
               topic.equals(CopyConfig.positionTopic(cluster, name))
+                  || topic.equals(CopyStarts.topic(cluster, name))
                   || CopiedTopic.ofCopy(cluster, topic)
                       .filter(of -> of.source().equals(name))
                       .isPresent());

@@ -152,11 +152,15 @@ public final class KafkaSourceTask extends SourceTask {
     deniedUntil.keySet().forEach(topic -> problems.put(topic, RemoteReader.denied(topic)));
     String clusterId = reader.clusterId();
     Map<String, TopicDescription> existing = describeCopies();
+    copies
+        .values()
+        .forEach(copy -> copy.closeUnless(Optional.ofNullable(existing.get(copy.copy()))));
     Map<String, TopicDescription> found = reader.describe(copies.keySet(), problems);
     found.forEach(
         (name, topic) -> {
-          TopicCopy copy = copies.get(name);
-          copy.follow(clusterId, topic, Optional.ofNullable(existing.get(copy.copy())), reader)
+          copies
+              .get(name)
+              .follow(clusterId, topic, reader)
               .ifPresent(problem -> problems.put(name, problem));
           // It would fail the request for the ends of all topics.
           if (!topic.partitions().stream().allMatch(Topics::isOnline)) {

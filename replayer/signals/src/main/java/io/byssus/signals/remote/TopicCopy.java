@@ -124,25 +124,27 @@ final class TopicCopy {
     carried.clear();
   }
 
+  /** Closes a copy that was deleted, until {@link #follow} begins another. */
+  void closeUnless(Optional<TopicDescription> local) {
+    if (local.filter(found -> found.topicId().toString().equals(copyId)).isEmpty()) {
+      copyId = "";
+    }
+  }
+
   /**
    * Adapts the copy to the other cluster's topic.
    *
-   * @param local the copy, if it exists
    * @param reader its consumer is rewound if the positions change
    * @return why the topic must not be copied; empty if it may
    */
-  Optional<String> follow(
-      String cluster,
-      TopicDescription topic,
-      Optional<TopicDescription> local,
-      RemoteReader reader) {
+  Optional<String> follow(String cluster, TopicDescription topic, RemoteReader reader) {
     Optional<String> expected = task.config.clusterId();
     if (expected.filter(id -> !id.equals(cluster)).isPresent()) {
       return Optional.of(
           "the addresses lead to Kafka cluster %s, but 'clusterId' is %s; correct one of them"
               .formatted(cluster, expected.get()));
     }
-    if (local.filter(found -> found.topicId().toString().equals(copyId)).isEmpty()) {
+    if (!isOpen()) {
       reader.rewind();
       begin(cluster, topic, reader.topics());
     }
@@ -168,7 +170,6 @@ final class TopicCopy {
   }
 
   private void begin(String cluster, TopicDescription topic, Topics remote) {
-    copyId = "";
     TopicDescription local = create(topic.partitions().size());
     // Before the state is read: a copy's state is committed before its first event.
     boolean empty =
@@ -187,6 +188,8 @@ final class TopicCopy {
     }
     Map<TopicPartition, Long> starts =
         remote.offsets(Topics.partitions(topic), OffsetSpec.earliest());
+    new CopyStarts(task.config.local(), task.local, task.config.clusterName(), name)
+        .store(local, starts);
     open(local, cluster, topic.topicId().toString());
     positions.putAll(starts);
     positions.forEach(this::carry);

@@ -105,7 +105,8 @@ record LakeHistory(
       var files = new LakeCopy(store, listing.files(), source, gap.clock().millis());
       try {
         copyFiles(group, copies, listing, files, progress);
-        return warnings(listing, round, newestMs(SharedCopy.committed(topics, group, copies)));
+        long newestMs = newestMs(SharedCopy.committed(topics, group, copies));
+        return warnings(listing, round, newestMs, progress);
       } catch (NoSuchFileException gone) {
         if (round + 1 == MAX_ROUNDS) {
           throw new IllegalStateException(
@@ -132,9 +133,12 @@ record LakeHistory(
     return progress.stream().mapToLong(Progress::newestMs).max().orElseThrow();
   }
 
-  private List<String> warnings(LakeListing listing, int round, long newestMs) {
+  private List<String> warnings(
+      LakeListing listing, int round, long newestMs, Consumer<String> progress)
+      throws InterruptedException {
     List<String> warnings = new ArrayList<>();
-    gap.find(listing.offsets(), Math.max(listing.newestMs(), newestMs)).ifPresent(warnings::add);
+    gap.find(listing.offsets(), Math.max(listing.newestMs(), newestMs), progress)
+        .ifPresent(warnings::add);
     if (round > 0) {
       warnings.add(
           "files in the history of topic %s were replaced while they were copied, so the results have events of both the old and the new files; if events were changed or removed, apply a changed definition to rebuild them"

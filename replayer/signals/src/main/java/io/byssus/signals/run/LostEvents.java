@@ -10,6 +10,7 @@ import io.byssus.definitions.yaml.Definitions;
 import io.byssus.replayer.OffsetBackup;
 import io.byssus.runtime.kafka.TopicReader;
 import io.byssus.runtime.kafka.Topics;
+import io.byssus.signals.remote.CopyStarts;
 import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.SignalSpec;
@@ -218,6 +219,10 @@ final class LostEvents {
     if (needed.areDeleted(topic, keptMs, hasTopics)) {
       return Optional.of("the topic " + topic + " has lost its oldest events");
     }
+    if (needsEventsBeforeCopy(source, served, keptMs)) {
+      return Optional.of(
+          "the topic " + source.topic() + " had lost its oldest events before it was copied");
+    }
     if (source.input().isPresent()) {
       return source
           .input()
@@ -244,6 +249,17 @@ final class LostEvents {
     return hasCompactionGap(topic, keptMs)
         ? Optional.of("compaction may have removed events from the topic " + topic)
         : Optional.empty();
+  }
+
+  /** Results that were computed from the same copy, without a history, have no earlier event. */
+  private boolean needsEventsBeforeCopy(EventSource source, EventSpec served, long keptMs) {
+    return served.sources().stream()
+            .noneMatch(old -> isSame(old, source) && old.history().isEmpty())
+        && source
+            .copied()
+            .map(of -> new CopyStarts(context.kafka(), topics, context.clusterName(), of))
+            .filter(starts -> needed.precede(starts, keptMs))
+            .isPresent();
   }
 
   /**

@@ -3,6 +3,7 @@ package io.byssus.signals.run;
 import io.byssus.replayer.OffsetBackup;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
+import io.byssus.signals.remote.CopyStarts;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -129,6 +130,15 @@ final class NeededOffsets {
     }
     Map<TopicPartition, Long> needed = read(suspect, keptMs);
     return suspect.stream().anyMatch(at -> needed.get(at) < starts.get(at));
+  }
+
+  /** Whether the other cluster had deleted events that a result may need before a copy began. */
+  boolean precede(CopyStarts copy, long keptMs) {
+    String topic = copy.of().copy(copy.clusterName());
+    List<TopicPartition> trimmed =
+        copy.read().keySet().stream().map(number -> new TopicPartition(topic, number)).toList();
+    return timestamps(topics, trimmed, OffsetSpec.forTimestamp(0)).values().stream()
+        .anyMatch(oldest -> !isOld(oldest, keptMs));
   }
 
   /** Kafka reports -1 if there is no record, or if it has no timestamp. */

@@ -12,6 +12,7 @@ import io.byssus.signals.epochs.Draft;
 import io.byssus.signals.epochs.EpochPlan;
 import io.byssus.signals.events.HistoryFolder;
 import io.byssus.signals.forget.ForgottenUsers;
+import io.byssus.signals.remote.CopyStarts;
 import io.byssus.signals.spec.AggregateSpec;
 import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.EventSpec;
@@ -199,9 +200,15 @@ record SignalSetup(SignalNames names, SignalPlan plan, ReplayerContext context, 
                     context.kafka(),
                     context.secrets(),
                     source,
-                    new HistoryGap(topics, events, plan.spec().lifetime(source), Clock.systemUTC()),
+                    gap(source, events),
                     copies,
                     plan.spec().partitions()));
+  }
+
+  private HistoryGap gap(EventSource source, String events) {
+    Optional<CopyStarts> copy =
+        source.copied().map(of -> new CopyStarts(context.kafka(), topics, names.cluster(), of));
+    return new HistoryGap(topics, events, copy, plan.spec().lifetime(source), Clock.systemUTC());
   }
 
   /**

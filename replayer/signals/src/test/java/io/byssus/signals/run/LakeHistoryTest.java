@@ -5,14 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.definitions.CopiedTopic;
 import io.byssus.definitions.yaml.Definitions;
 import io.byssus.files.DataFile;
 import io.byssus.files.FileStore;
 import io.byssus.kafka.EmbeddedKafka;
+import io.byssus.runtime.Await;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.TopicReader;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.runtime.kafka.WriteOnceRecord;
+import io.byssus.signals.remote.CopyStarts;
 import io.byssus.signals.spec.SignalSpec;
 import io.byssus.snapshots.ObjectStore;
 import io.byssus.snapshots.StoreConfig;
@@ -23,6 +26,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.sql.DriverManager;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +39,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -97,7 +103,7 @@ final class LakeHistoryTest {
             kafka,
             Map.of("id", S3Process.ACCESS_KEY, "key", secret)::get,
             Definitions.readStored(yaml, SignalSpec.KIND).sources().get(0),
-            new HistoryGap(topics, "events", Optional.empty(), Clock.systemUTC()),
+            new HistoryGap(topics, "events", Optional.empty(), Optional.empty(), Clock.systemUTC()),
             name,
             4)
         .copy(() -> false, progress::add);
@@ -185,6 +191,34 @@ final class LakeHistoryTest {
 
     assertEquals(Set.copyOf(events(0, 14_000, "")), Set.copyOf(copied("changing")));
     assertEquals(14_000 + 10_000, copied("changing").size());
+  }
+
+  @Test
+  void theGapBeforeACopyIsThatOfTheOtherClustersTopic() throws Exception {
+    var starts = new CopyStarts(kafka, topics, "test", new CopiedTopic("web", "clicks"));
+    String copy = starts.of().copy("test");
+    List<TopicPartition> partitions = topics.create(copy, 2, Map.of("retention.ms", "-1"));
+    var gap =
+        new HistoryGap(topics, copy, Optional.of(starts), Optional.empty(), Clock.systemUTC());
+    var byTime = new FutureTask<>(() -> gap.find(Map.of(), TIME_MS, progress::add));
+    new Thread(byTime).start();
+    assertTrue(
+        Await.until(Duration.ofMinutes(1), Duration.ofMillis(50), () -> !progress.isEmpty()));
+
+    starts.store(
+        topics.describe(copy).orElseThrow(), Map.of(partitions.get(0), 0L, partitions.get(1), 70L));
+    try (var producer = kafka.producer("test", Map.of())) {
+      producer.send(new ProducerRecord<>(copy, 0, TIME_MS - 1, null, new byte[1])).get();
+      producer.send(new ProducerRecord<>(copy, 1, TIME_MS + 1, null, new byte[1])).get();
+    }
+    String warning = byTime.get().orElseThrow();
+    assertTrue(warning.startsWith("the history of topic web/clicks may have a gap"), warning);
+    assertTrue(warning.contains("only from 2023-11-14T22:13:20.001Z"), warning);
+    assertEquals(Optional.empty(), gap.find(Map.of(), TIME_MS + 1, progress::add));
+    assertEquals(
+        Optional.empty(), gap.find(Map.of("clicks", Map.of(1, 70L)), TIME_MS, progress::add));
+    warning = gap.find(Map.of("clicks", Map.of(1, 69L)), TIME_MS + 1, progress::add).orElseThrow();
+    assertTrue(warning.contains("it ends before offset 69 of partition 1"), warning);
   }
 
   @Test
