@@ -1,30 +1,37 @@
 package io.byssus.model.parts;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.ExtensionRegistryLite;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.WireFormat;
 import io.byssus.proto.admin.v1.LoadBlock;
 import io.byssus.proto.admin.v1.LoadRecord;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.security.DigestInputStream;
-import java.util.Collections;
-import java.util.Iterator;
 import java.util.Optional;
 import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
 
 /**
  * Decodes one part, and checks its limits, order, shard and hash. The hash is checked at the end,
- * so nothing that was read may be used before {@link #next} has returned empty. Not thread-safe.
+ * so nothing that was read may be used before {@link #next} has returned empty. A merge holds
+ * many readers, so each keeps only its block's bytes, and decodes one record at a time. Not
+ * thread-safe.
  */
 public final class PartReader implements AutoCloseable {
+  private static final int RECORD_TAG =
+      LoadBlock.RECORDS_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
+
   private final DigestInputStream in;
   private final PartRules rules;
   private final int shard;
   private final ByteString sha256;
   private final Inflater inflater = new Inflater(true);
-  private Iterator<LoadRecord> block = Collections.emptyIterator();
+  private CodedInputStream block;
+  private int recordsLeft;
   private LoadRecord previous = LoadRecord.getDefaultInstance();
   private long count;
   private long rawBytes;
@@ -46,10 +53,10 @@ public final class PartReader implements AutoCloseable {
    * @throws IOException if the stream fails
    */
   public Optional<LoadRecord> next() throws IOException {
-    if (!block.hasNext() && (ended || !readBlock())) {
+    if (recordsLeft == 0 && (ended || !readBlock())) {
       return Optional.empty();
     }
-    LoadRecord record = block.next();
+    LoadRecord record = decodeRecord();
     count++;
     Optional<String> problem = rules.problem(record);
     if (problem.isPresent()) {
@@ -61,7 +68,7 @@ public final class PartReader implements AutoCloseable {
     if (rules.shard(record) != shard) {
       throw invalid("it belongs to shard " + rules.shard(record));
     }
-    previous = record;
+    previous = recordsLeft > 0 ? record : record.toBuilder().clearValue().build();
     return Optional.of(record);
   }
 
@@ -90,26 +97,52 @@ public final class PartReader implements AutoCloseable {
       throw new InvalidPartException("it ends within a block");
     }
     bytesRead += BlockHeader.BYTES + stored.length;
-    block = decode(header, stored).getRecordsList().iterator();
+    block = inflate(header, stored);
+    recordsLeft = header.records();
     return true;
   }
 
-  private LoadBlock decode(BlockHeader header, byte[] stored) throws InvalidPartException {
+  private CodedInputStream inflate(BlockHeader header, byte[] stored) throws InvalidPartException {
     // The spare byte shows if the block is longer than its header gives.
     byte[] raw = new byte[header.rawBytes() + 1];
-    inflater.reset();
     inflater.setInput(stored);
     try {
       if (inflater.inflate(raw) == header.rawBytes() && inflater.finished()) {
-        LoadBlock decoded = LoadBlock.parser().parseFrom(raw, 0, header.rawBytes());
-        if (decoded.getRecordsCount() == header.records()) {
-          return decoded;
-        }
+        return CodedInputStream.newInstance(raw, 0, header.rawBytes());
       }
-      throw new InvalidPartException("a block does not match its header");
-    } catch (DataFormatException | InvalidProtocolBufferException e) {
-      throw new InvalidPartException("a block cannot be decoded: " + e.getMessage(), e);
+      throw mismatch();
+    } catch (DataFormatException e) {
+      throw undecodable(e);
+    } finally {
+      inflater.reset();
     }
+  }
+
+  private LoadRecord decodeRecord() throws IOException {
+    LoadRecord record;
+    try {
+      if (block.readTag() != RECORD_TAG) {
+        throw mismatch();
+      }
+      record = block.readMessage(LoadRecord.parser(), ExtensionRegistryLite.getEmptyRegistry());
+    } catch (InvalidProtocolBufferException e) {
+      throw undecodable(e);
+    }
+    if (--recordsLeft == 0) {
+      if (!block.isAtEnd()) {
+        throw mismatch();
+      }
+      block = null;
+    }
+    return record;
+  }
+
+  private static InvalidPartException mismatch() {
+    return new InvalidPartException("a block does not match its header");
+  }
+
+  private static InvalidPartException undecodable(Exception cause) {
+    return new InvalidPartException("a block cannot be decoded: " + cause.getMessage(), cause);
   }
 
   private InvalidPartException invalid(String problem) {
