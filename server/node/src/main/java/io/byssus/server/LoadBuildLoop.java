@@ -2,11 +2,10 @@ package io.byssus.server;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
-import com.google.protobuf.ByteString;
 import io.byssus.clustermap.Backoff;
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.model.ByteCount;
-import io.byssus.proto.internal.v1.LoadPart;
+import io.byssus.model.Limits;
 import io.byssus.proto.internal.v1.LoadReport;
 import io.byssus.proto.internal.v1.ReplicaReport;
 import io.byssus.runtime.Await;
@@ -31,7 +30,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,9 +50,9 @@ final class LoadBuildLoop implements AutoCloseable {
   private final PendingShards changed;
   private final Map<Key, Job> jobs = new ConcurrentHashMap<>();
 
-  /** By manifest and shard, the size of the parts, for the progress of builds that are queued. */
-  private final Cache<ByteString, Map<Integer, Long>> sizes =
-      CacheBuilder.newBuilder().maximumSize(MAX_REPORTED).build();
+  /** The disk space that attempts have shown to be necessary. It outlasts a replica's reopening. */
+  private final Cache<ShardLoad, Long> neededBytes =
+      CacheBuilder.newBuilder().maximumSize(Limits.MAX_SHARDS).expireAfterAccess(Duration.ofHours(1)).build();
 
   private final ServiceLoop loop =
       ServiceLoop.named("load-builds")
@@ -72,6 +70,8 @@ final class LoadBuildLoop implements AutoCloseable {
       NodeStorage storage,
       LoadRoom room) {}
 
+  private record ShardLoad(int shard, PendingLoad load) {}
+
   private record Key(Replica replica, ShardLoads loads, PendingLoad load) {
     boolean isAwaited() {
       return loads.awaited().equals(Optional.of(load));
@@ -82,10 +82,7 @@ final class LoadBuildLoop implements AutoCloseable {
     final Key key;
     final Backoff backoff = new Backoff(FIRST_RETRY, MAX_RETRY);
     long dueNanos = System.nanoTime();
-
-    /** The disk space that an earlier attempt has shown to be necessary. */
-    long neededBytes;
-
+    boolean lacksRoom;
     volatile Optional<LoadBuild> build = Optional.empty();
     volatile String error = "";
     volatile String obstacle = "";
@@ -116,7 +113,9 @@ final class LoadBuildLoop implements AutoCloseable {
   private Optional<Job> next() {
     changed.visit(shard -> host.find(shard).map(this::addJobs).orElse(false));
     jobs.keySet().removeIf(key -> !isWanted(key));
-    jobs.values().stream().filter(job -> !job.error.isEmpty()).forEach(this::haltIfAwaited);
+    jobs.values().stream()
+        .filter(job -> job.lacksRoom || !job.error.isEmpty())
+        .forEach(this::haltIfAwaited);
     return jobs.values().stream()
         .filter(job -> System.nanoTime() - job.dueNanos >= 0)
         .min(
@@ -125,15 +124,18 @@ final class LoadBuildLoop implements AutoCloseable {
   }
 
   /**
-   * A replica cannot pass a mark whose parts are lost. Each halt starts a way around it: a later
-   * snapshot, or the {@link Rescues} if the namespace was purged, which needs no other replica.
+   * A replica cannot pass a mark if its parts are lost or its files do not fit, and the drops that
+   * would free space come after the mark. Each halt starts a way around it: a later snapshot, or
+   * the {@link Rescues} if a namespace was purged, which need no other replica.
    */
   private void haltIfAwaited(Job job) {
     Replica replica = job.key.replica;
     if (!job.key.isAwaited() || StorageRetries.hasFailed(replica)) {
       return;
     }
-    if (server.map.get().namespacesToDrop().contains(job.key.load.id())) {
+    if (job.lacksRoom) {
+      replica.halted(HaltReason.STORAGE_FAILED, job.obstacle);
+    } else if (server.map.get().namespacesToDrop().contains(job.key.load.id())) {
       replica.halted(HaltReason.STORAGE_FAILED, job.error);
     } else if (!replica.halt.isFinal()) {
       replica.halted(HaltReason.NEEDS_SNAPSHOT, job.error);
@@ -162,6 +164,7 @@ final class LoadBuildLoop implements AutoCloseable {
   private void attempt(Job job) {
     int shard = job.key.replica.shard();
     int id = job.key.load.id();
+    job.lacksRoom = false;
     try {
       long beginNanos = System.nanoTime();
       build(job);
@@ -190,13 +193,9 @@ final class LoadBuildLoop implements AutoCloseable {
   private void build(Job job) throws IOException {
     Key key = job.key;
     LoadBuild build = new LoadBuild(store(job), key.load, key.replica.shard());
-    sizes.put(
-        key.load.manifestSha256(),
-        build.manifest().getPartsList().stream()
-            .collect(Collectors.toMap(LoadPart::getShard, LoadPart::getSize, Long::sum)));
-    job.neededBytes = Math.max(job.neededBytes, build.minDiskBytes());
-    if (server.room.bytes() < job.neededBytes) {
-      throw noRoom(job);
+    long needed = need(key, build.minDiskBytes());
+    if (server.room.bytes() < needed) {
+      throw noRoom(job, needed);
     }
     running = Optional.of(build);
     job.build = running;
@@ -207,9 +206,7 @@ final class LoadBuildLoop implements AutoCloseable {
           job.obstacle = "";
           if (server.room.bytes() == 0) {
             // Otherwise every retry would fill the disk again.
-            job.neededBytes =
-                Math.max(job.neededBytes, ServerSpaceService.size(work.toFile()) * 5 / 4);
-            throw noRoom(job);
+            throw noRoom(job, need(key, ServerSpaceService.size(work.toFile()) * 5 / 4));
           }
         };
     Progress paced =
@@ -220,10 +217,16 @@ final class LoadBuildLoop implements AutoCloseable {
     build.run(key.loads, work, server.storage, checked, paced);
   }
 
-  private static IOException noRoom(Job job) {
+  /** Records that a build needs at least this much disk space, and returns the most so far. */
+  private long need(Key key, long bytes) {
+    return neededBytes.asMap().merge(new ShardLoad(key.replica.shard(), key.load), bytes, Math::max);
+  }
+
+  private static IOException noRoom(Job job, long needed) {
+    job.lacksRoom = true;
     return new IOException(
-        "the build needs %s of disk space above min-free-disk; free space, or cancel the load"
-            .formatted(ByteCount.show(job.neededBytes)));
+        "load %d needs %s of disk space above min-free-disk; free space ('byssus admin space')"
+            .formatted(job.key.load.id(), ByteCount.show(needed)));
   }
 
   /** A large build must not start again because of one failed call. */
@@ -273,16 +276,11 @@ final class LoadBuildLoop implements AutoCloseable {
   }
 
   private LoadReport.Builder describe(Key key) {
-    long total =
-        Optional.ofNullable(sizes.getIfPresent(key.load.manifestSha256()))
-            .map(byShard -> byShard.get(key.replica.shard()))
-            .orElse(0L);
-    LoadReport.Builder report =
-        LoadReport.newBuilder().setNamespaceId(key.load.id()).setTotalBytes(total);
+    LoadReport.Builder report = LoadReport.newBuilder().setNamespaceId(key.load.id());
     Job job = jobs.get(key);
     Optional<Long> built = key.loads.builtBytes(key.load);
     if (built.isPresent()) {
-      report.setBuilt(true).setBuiltBytes(built.get()).setDoneBytes(total);
+      report.setBuilt(true).setBuiltBytes(built.get());
     } else if (job != null) {
       report.setError(job.error).setObstacle(job.obstacle);
       report.setDoneBytes(job.build.map(LoadBuild::doneBytes).orElse(0L));

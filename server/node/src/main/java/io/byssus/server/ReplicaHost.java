@@ -238,6 +238,7 @@ final class ReplicaHost implements AutoCloseable {
       }
       replica.opened(Shard.open(directory, identity(map, number), incarnation(map), storage));
       rescues.opened(replica);
+      changed(number);
       replayer.start(replica);
     } catch (ReplayHaltedException e) {
       if (asked.isPresent() && e.reason() == HaltReason.LOG_NOT_OURS && incarnation(map) > 1) {

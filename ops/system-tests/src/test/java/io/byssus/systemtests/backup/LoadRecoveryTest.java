@@ -67,6 +67,7 @@ final class LoadRecoveryTest {
             returningAndStandbyReplicasBuildAtTheMark();
             aLostPartIsReplacedByASnapshot();
             aPurgeFreesAReplicaThatLacksAPart();
+            aPurgeFreesAReplicaThatLacksDiskSpaceAtTheMark();
             restoreIntoMoreShards(aBuildWaitsForDiskSpace());
           }
         });
@@ -101,6 +102,20 @@ final class LoadRecoveryTest {
   private void aPurgeFreesAReplicaThatLacksAPart() throws Exception {
     int id = missLoadAndLoseItsParts("scrap");
     client.admin().deleteNamespace("scrap");
+    client.space().purge(List.of(id));
+    assertReplicasEqual();
+  }
+
+  private void aPurgeFreesAReplicaThatLacksDiskSpaceAtTheMark() throws Exception {
+    client.admin().createNamespace("bulky");
+    stop(LATE);
+    int id = load(client, "bulky", "large");
+    cluster.processes().configure(LATE, Map.of("min-free-disk", "1000GiB"));
+    operator.start(LATE);
+    for (int shard = 0; shard < SHARDS; shard++) {
+      operator.awaitHalted(shard, LATE, "STORAGE_FAILED: load " + id + " needs .* disk space .*");
+    }
+    client.admin().deleteNamespace("bulky");
     client.space().purge(List.of(id));
     assertReplicasEqual();
   }

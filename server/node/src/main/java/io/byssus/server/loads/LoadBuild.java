@@ -46,11 +46,6 @@ public final class LoadBuild {
     return failure instanceof DamagedObjectException || failure instanceof InvalidLoadException;
   }
 
-  /** The parts of all shards. */
-  public LoadManifest manifest() {
-    return manifest;
-  }
-
   /** The disk space that the build needs at least: the parts, and files of the same size. */
   public long minDiskBytes() {
     return 2 * partBytes();
