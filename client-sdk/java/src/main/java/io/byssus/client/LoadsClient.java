@@ -113,6 +113,7 @@ public final class LoadsClient {
       if (forced || !FILES_UNAVAILABLE.contains(e.code())) {
         throw e;
       }
+      options.progress().accept("loading through the log, because " + e.getMessage());
       return Optional.empty();
     }
   }

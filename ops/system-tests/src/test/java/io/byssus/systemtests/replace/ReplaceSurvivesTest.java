@@ -314,8 +314,11 @@ final class ReplaceSurvivesTest {
 
   /** The cluster has no store, so even a load that announces a large table uses the log. */
   private void replace(String next) {
-    LoadOptions large = LoadOptions.defaults().withExpectedBytes(1L << 40);
+    var progress = new StringBuffer();
+    LoadOptions large =
+        LoadOptions.defaults().withExpectedBytes(1L << 40).withProgress(progress::append);
     try (NamespaceLoad load = client.loads().start(NAMESPACE, large)) {
+      assertTrue(progress.toString().matches("loading through the log.*store.url.*"), progress::toString);
       write(load, next).commit();
     }
     value = next;
