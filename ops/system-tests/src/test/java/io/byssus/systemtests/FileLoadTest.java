@@ -27,6 +27,7 @@ import io.byssus.client.admin.Quota;
 import io.byssus.client.operations.OperationDescription;
 import io.byssus.client.operations.OperationState;
 import io.byssus.model.ErrorCode;
+import io.byssus.testkit.Seed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,9 +35,12 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -99,6 +103,39 @@ final class FileLoadTest {
   }
 
   @Test
+  void bothPathsImportTheSameRecordsFromAGeneratedFile() throws IOException {
+    RandomGenerator random = Seed.of("FileLoadTest").random();
+    List<String> expiries = List.of("", "", "2100-01-01T00:00:00Z", "2001-01-01T00:00:00Z");
+    StringBuilder rows = new StringBuilder("partition_key,sort_key,value,version,expires,base64\n");
+    for (int i = 0; i < 5_000; i++) {
+      String key = "é" + random.nextInt(500) + "," + "s".repeat(random.nextInt(4));
+      String expires = expiries.get(random.nextInt(expiries.size()));
+      rows.append("%s,v%d,%d,%s,\n".formatted(key, i, 1 + random.nextInt(4), expires));
+    }
+    Path file = Files.writeString(folder.resolve("generated.csv"), rows);
+    for (ConflictRule rule : List.of(ConflictRule.LOG_ORDER, ConflictRule.VERSION)) {
+      String name = "paths" + rule.ordinal();
+      admin.admin().createNamespace(NamespaceSettings.of(name).withConflictRule(rule));
+      Set<List<Object>> logged = imported(name, file, "log");
+      assertTrue(logged.size() > 1_000 && logged.size() < 1_700, logged.size() + " records");
+      assertEquals(logged, imported(name, file, "files"));
+    }
+  }
+
+  private static Set<List<Object>> imported(String name, Path file, String via) {
+    byssus(
+        0,
+        "now serves",
+        "",
+        "import --replace %s --namespace %s --via %s".formatted(file, name, via));
+    Set<List<Object>> found = new HashSet<>();
+    try (ScanAllCursor all = admin.namespace(name).scanAll(ScanAll.defaults())) {
+      all.forEach(each -> found.add(List.of(each.key(), each.valueUtf8(), each.expires())));
+    }
+    return found;
+  }
+
+  @Test
   void aResumedImportUploadsOnlyTheMissingParts() throws IOException {
     create(NamespaceSettings.of("dues"));
     String rows = "a,1\nb,2\nc,3\nd,4\n,5\ne,6\nf,7\ng,8\nh,9\ni,10\nj,11\nk,12\nl,13\nm,14\n";
@@ -123,11 +160,13 @@ final class FileLoadTest {
   }
 
   @Test
-  void aCancelledOrAbortedLoadLeavesNoPart() {
+  void aCancelledOrAbortedLoadLeavesNoPart() throws IOException {
     create(NamespaceSettings.of("tolls"));
     try (NamespaceLoad load = uploaded("tolls")) {
       assertEquals(1, objects("tolls").size());
       assertTrue(operation("tolls").progress().step().startsWith("upload"));
+      Path operator = cluster.token("operator", AccessLevel.DESCRIBE, "cluster", "namespace/*");
+      byssus(operator, 0, "upload; ", "", "operations list");
       assertFails(
           ErrorCode.NAMESPACE_READ_ONLY,
           "being loaded from files",
@@ -316,9 +355,13 @@ final class FileLoadTest {
 
   /** Runs a command with CSV rows on its standard input, and checks its exit code and output. */
   private static void byssus(int exit, String expected, String rows, String words) {
+    byssus(token, exit, expected, rows, words);
+  }
+
+  private static void byssus(Path caller, int exit, String expected, String rows, String words) {
     List<String> all = new ArrayList<>(List.of(words.split(" ")));
     all.addAll(List.of("--endpoint", cluster.cluster().endpoint(), "--timeout", "1m"));
-    all.addAll(List.of("--tls", cluster.trust().toString(), "--token-file", token.toString()));
+    all.addAll(List.of("--tls", cluster.trust().toString(), "--token-file", caller.toString()));
     System.out.println(CommandResult.run(all, "id,value\n" + rows).expect(exit, expected));
   }
 }

@@ -17,9 +17,8 @@ import java.util.zip.Inflater;
 
 /**
  * Decodes one part, and checks its limits, order, shard and hash. The hash is checked at the end,
- * so nothing that was read may be used before {@link #next} has returned empty. A merge holds
- * many readers, so each keeps only its block's bytes, and decodes one record at a time. Not
- * thread-safe.
+ * so nothing that was read may be used before {@link #next} has returned empty. A merge holds many
+ * readers, so each keeps only its block's bytes, and decodes one record at a time. Not thread-safe.
  */
 public final class PartReader implements AutoCloseable {
   private static final int RECORD_TAG =

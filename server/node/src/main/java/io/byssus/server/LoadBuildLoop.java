@@ -52,7 +52,10 @@ final class LoadBuildLoop implements AutoCloseable {
 
   /** The disk space that attempts have shown to be necessary. It outlasts a replica's reopening. */
   private final Cache<ShardLoad, Long> neededBytes =
-      CacheBuilder.newBuilder().maximumSize(Limits.MAX_SHARDS).expireAfterAccess(Duration.ofHours(1)).build();
+      CacheBuilder.newBuilder()
+          .maximumSize(Limits.MAX_SHARDS)
+          .expireAfterAccess(Duration.ofHours(1))
+          .build();
 
   private final ServiceLoop loop =
       ServiceLoop.named("load-builds")
@@ -219,7 +222,9 @@ final class LoadBuildLoop implements AutoCloseable {
 
   /** Records that a build needs at least this much disk space, and returns the most so far. */
   private long need(Key key, long bytes) {
-    return neededBytes.asMap().merge(new ShardLoad(key.replica.shard(), key.load), bytes, Math::max);
+    return neededBytes
+        .asMap()
+        .merge(new ShardLoad(key.replica.shard(), key.load), bytes, Math::max);
   }
 
   private static IOException noRoom(Job job, long needed) {

@@ -80,6 +80,16 @@ final class FileLoadRulesTest implements NodeReports {
     assertEnded(superseded, OperationState.CANCELLED, "start the load again");
   }
 
+  @Test
+  void anAbandonedLoadExpiresAndReleasesItsParts() {
+    int load = start();
+    cluster.grant(list(load, "parts"));
+    assertFalse(isCollectable(load));
+    cluster.now = entry(load).getReplacement().getDeleteAtMs();
+    cluster.grant(step(Step.EXPIRE, load));
+    assertEnded(load, OperationState.CANCELLED, "not renewed in time");
+  }
+
   private void assertEnded(int load, OperationState state, String reason) {
     assertEquals(state, operation(load).getState());
     assertRejected(ErrorCode.NAMESPACE_CHANGED, reason, cluster.refuse(step(Step.RENEW, load)));

@@ -318,7 +318,8 @@ final class ReplaceSurvivesTest {
     LoadOptions large =
         LoadOptions.defaults().withExpectedBytes(1L << 40).withProgress(progress::append);
     try (NamespaceLoad load = client.loads().start(NAMESPACE, large)) {
-      assertTrue(progress.toString().matches("loading through the log.*store.url.*"), progress::toString);
+      assertTrue(
+          progress.toString().matches("loading through the log.*store.url.*"), progress::toString);
       write(load, next).commit();
     }
     value = next;
