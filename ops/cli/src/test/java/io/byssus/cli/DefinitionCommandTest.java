@@ -131,9 +131,7 @@ class DefinitionCommandTest {
     assertEquals(
         List.of(
             "warning: ChangeSource shop: shop.log has no primary key",
-            "waiting for ChangeSource shop: snapshot of shop.orders",
-            "waiting for Sink orders: ChangeSource shop, which it reads from, must be serving"
-                + " first",
+            "waiting for ChangeSource shop and 1 more: snapshot of shop.orders",
             "ChangeSource shop serves",
             "Sink orders serves"),
         command.errors().lines().toList());
@@ -167,7 +165,7 @@ class DefinitionCommandTest {
     run(0, "apply --wait -f " + shop);
     assertEquals(
         List.of(
-            "waiting for ChangeSource shop: connecting",
+            "waiting for ChangeSource shop and 1 more: connecting",
             "ChangeSource shop is rebuilt, because capture cannot continue in the database at its"
                 + " address",
             "ChangeSource shop serves, generation 3",

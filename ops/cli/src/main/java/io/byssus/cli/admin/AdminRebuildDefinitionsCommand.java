@@ -147,7 +147,7 @@ final class AdminRebuildDefinitionsCommand extends ClientCommand {
     }
     return noWait
         ? ExitCodes.OK
-        : new GenerationWait(client.definitions(), streams.err(), System::nanoTime)
+        : new GenerationWait(client.definitions(), streams, System::nanoTime)
             .await(rebuilt, timeout);
   }
 

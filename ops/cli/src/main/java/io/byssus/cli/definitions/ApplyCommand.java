@@ -98,7 +98,7 @@ public final class ApplyCommand extends Subcommand {
         return ExitCodes.OK;
       }
       int exit =
-          new GenerationWait(definitions, streams.err(), System::nanoTime)
+          new GenerationWait(definitions, streams, System::nanoTime)
               .await(applied.stream().map(AppliedDefinition::definition).toList(), patience);
       if (exit == ExitCodes.OK) {
         applied.stream()

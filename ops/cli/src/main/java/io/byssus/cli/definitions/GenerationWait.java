@@ -1,4 +1,6 @@
 package io.byssus.cli.definitions;
+import io.byssus.cli.core.Streams;
+import io.byssus.cli.text.ProgressLine;
 
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.StatusPoll;
@@ -25,6 +27,7 @@ import java.util.stream.Collectors;
 /** Waits until generations serve, and says on standard error what it waits for. */
 public final class GenerationWait {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+  private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(10);
   private static final long PAUSE_NANOS = Duration.ofSeconds(2).toNanos();
 
   /** Replayers hear of a generation with their next heartbeat, and report with the one after it. */
@@ -36,13 +39,15 @@ public final class GenerationWait {
   private static final int MOST_PARTS_TOLD = 3;
 
   private final DefinitionsClient definitions;
-  private final PrintStream err;
+  private final Streams streams;
+  private final ProgressLine err;
   private final LongSupplier nanos;
   private final Set<String> warned = new HashSet<>();
 
-  public GenerationWait(DefinitionsClient definitions, PrintStream err, LongSupplier nanos) {
+  public GenerationWait(DefinitionsClient definitions, Streams streams, LongSupplier nanos) {
     this.definitions = definitions;
-    this.err = err;
+    this.streams = streams;
+    this.err = new ProgressLine(streams.err(), streams.terminal(), PROGRESS_INTERVAL, nanos);
     this.nanos = nanos;
   }
 
@@ -63,6 +68,9 @@ public final class GenerationWait {
     long heardAt;
     long toldAt;
     String told = "";
+
+    /** What the generation is doing; empty if that is unknown, or a problem. */
+    String progress = "";
 
     Awaited(DefinitionDescription applied, long now) {
       kind = applied.kind();
@@ -88,13 +96,21 @@ public final class GenerationWait {
   /** Waits for the generations that hold now; returns the exit code. */
   public int await(List<DefinitionDescription> applied, Duration patience)
       throws InterruptedException {
+    try {
+      return poll(applied, patience);
+    } finally {
+      err.erase();
+    }
+  }
+
+  private int poll(List<DefinitionDescription> applied, Duration patience) throws InterruptedException {
     long begin = nanos.getAsLong();
     long end = begin + patience.toNanos();
     List<Awaited> waiting = new ArrayList<>();
     applied.forEach(each -> waiting.add(new Awaited(each, nanos.getAsLong())));
     // A new address that leads to another database rebuilds the source and its dependents.
     boolean mayRebuild = waiting.stream().anyMatch(each -> each.reconnecting);
-    var poll = new StatusPoll(err);
+    var poll = new StatusPoll(streams.err());
     var interval = new PollInterval(POLL_INTERVAL, nanos);
     int exit = ExitCodes.OK;
     while (true) {
@@ -172,8 +188,16 @@ public final class GenerationWait {
                         + "' shows the progress"));
         return ExitCodes.UNAVAILABLE;
       }
+      waiting.stream()
+          .filter(each -> !each.progress.isEmpty())
+          .findFirst()
+          .ifPresentOrElse(each -> err.show(progressLine(each, waiting.size() - 1)), err::erase);
       Await.pause(interval.next());
     }
+  }
+
+  private static String progressLine(Awaited awaited, int others) {
+    return "waiting for " + awaited + (others == 0 ? "" : " and " + others + " more") + ": " + awaited.progress;
   }
 
   /** Follows a definition to a generation that was built for the same text. */
@@ -227,12 +251,15 @@ public final class GenerationWait {
     }
     long now = nanos.getAsLong();
     Optional<Awaited> source = waiting.stream().filter(other -> reads(generation, other)).findAny();
-    if (!generation.parts().isEmpty()) {
+    awaited.progress = "";
+    if (generation.parts().stream().anyMatch(part -> !part.error().isEmpty())) {
       awaited.heardAt = now;
       report(awaited, doing(generation.parts()), now);
+    } else if (!generation.parts().isEmpty()) {
+      awaited.heardAt = now;
+      awaited.progress = doing(generation.parts());
     } else if (source.isPresent()) {
       awaited.heardAt = now;
-      report(awaited, source.get() + ", which it reads from, must be serving first", now);
     } else if (now - awaited.heardAt > START_NANOS) {
       report(
           awaited,
@@ -240,7 +267,7 @@ public final class GenerationWait {
               + " running replayers",
           now);
     } else if (now - awaited.heardAt > SILENCE_NANOS) {
-      report(awaited, "it has not started yet", now);
+      awaited.progress = "it has not started yet";
     }
     return false;
   }

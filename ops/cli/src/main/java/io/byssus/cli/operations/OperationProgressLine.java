@@ -1,4 +1,5 @@
 package io.byssus.cli.operations;
+import io.byssus.cli.text.ProgressLine;
 
 import io.byssus.cli.core.Streams;
 import io.byssus.cli.core.TransferProgress;
@@ -15,46 +16,26 @@ import java.util.function.LongFunction;
  */
 public final class OperationProgressLine {
   private static final int BAR = 30;
-  private static final long PAUSE_NANOS = Duration.ofSeconds(2).toNanos();
 
-  private final PrintStream err;
-  private final boolean terminal;
-  private String printed = "";
-  private long printedAt;
+  private final ProgressLine display;
 
   public OperationProgressLine(Streams streams) {
-    this.err = streams.err();
-    this.terminal = streams.terminal();
-    this.printedAt = System.nanoTime() - PAUSE_NANOS;
+    display = new ProgressLine(streams.err(), streams.terminal(), Duration.ofSeconds(2), System::nanoTime);
   }
 
   /** Shows an operation as it stands. */
   void show(OperationDescription operation) {
-    show(line(operation));
+    display.show(line(operation));
   }
 
   /** Shows the progress of work that is not an operation of the cluster. */
   public void show(OperationProgress progress) {
-    show(line(progress));
-  }
-
-  private void show(String line) {
-    if (terminal) {
-      // Back to the line's begin, and away with what stood there.
-      err.print("\r\033[K" + line);
-      err.flush();
-    } else if (!line.equals(printed) && System.nanoTime() - printedAt >= PAUSE_NANOS) {
-      err.println(line);
-      printedAt = System.nanoTime();
-    }
-    printed = line;
+    display.show(line(progress));
   }
 
   /** Ends the bar's line. */
   public void end() {
-    if (terminal && !printed.isEmpty()) {
-      err.println();
-    }
+    display.end();
   }
 
   /** How far an operation is, with a bar where the whole is known. */
