@@ -42,7 +42,7 @@ final class CandidateMaker {
     this.needsCi = needsCi;
   }
 
-  /** Returns the new commit's id: the same for every worker, at any time. */
+  /** Returns the new commit's id: the same for every worker, at any time, unless it is signed. */
   String make(String parent, Step step, Change change)
       throws ConflictException, GitException, InterruptedException {
     String head = change.getCommit();
@@ -90,7 +90,8 @@ final class CandidateMaker {
         };
     List<String> parents = method == MergeMethod.MERGE ? List.of(parent, head) : List.of(parent);
     String text = needsCi ? LandingMessage.withoutSkipMarkers(message) : message;
-    return commit(tree, parents, first.author() + " " + first.date(), date, text);
+    String unsigned = commit(tree, parents, first.author() + " " + first.date(), date, text);
+    return CommitSigner.signIfConfigured(git, unsigned, parents);
   }
 
   /**

@@ -96,6 +96,25 @@ final class BranchAuditTest {
   }
 
   @Test
+  void aSignedLandingPasses() throws Exception {
+    pass(line);
+    QueueRepository signer = shared.worker(folder.resolve("signer"), MergeMethod.MERGE);
+    SharedRepository.signWith(signer.copy().git(), shared.createKey(folder.resolve("key")));
+    String main = shared.git.get("rev-parse", "main");
+    String two = shared.commit("two", main, "Two", "two.txt=2\n");
+    add(QueueEvent.newBuilder().setEnqueued(Enqueued.newBuilder().setCommit(two)));
+    List<Step> signed = signer.make(action(main, change(2, two)));
+    pass(signed);
+    signer.push(SharedRepository.push(signed));
+
+    assertTrue(shared.git.get("cat-file", "commit", "main").contains("SSH SIGNATURE"));
+    Landing landing = run().get(2);
+    assertEquals("", landing.byHand());
+    assertEquals("", landing.notRecomputed());
+    assertEquals(List.of(), landing.problems());
+  }
+
+  @Test
   void whatAForcePushHasDroppedIsNamed() throws Exception {
     pass(line);
     String begin = line.get(0).getCommit();

@@ -1,4 +1,6 @@
 package io.byssus.mergequeue.worker;
+import java.nio.file.Files;
+import java.util.Map;
 
 import static io.byssus.mergequeue.worker.SharedRepository.change;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -37,6 +39,27 @@ final class LandingsTest {
 
   private String message(String commit) throws Exception {
     return shared.git.get("log", "-1", "--format=%B", commit);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"MERGE", "SQUASH", "REBASE"})
+  void aWorkerThatSignsMakesTheSameCommitWithASignature(MergeMethod method) throws Exception {
+    String object = shared.git.get("cat-file", "commit", shared.commit("first", main, "First", "first=1"));
+    String authored = object.replace("author Ada", "author Zoë O'Neil") + "\n\nGröße $HOME\n";
+    String head = shared.git.run(List.of("hash-object", "-t", "commit", "-w", "--stdin"), Map.of(), authored).output().strip();
+    String unsigned = land(method, main, head);
+
+    SharedRepository.signWith(shared.git, folder.resolve("absent"));
+    String refusal = assertThrows(GitException.class, () -> land(method, main, head)).getMessage();
+    assertTrue(refusal.contains("commit.gpgSign"), refusal);
+
+    SharedRepository.signWith(shared.git, shared.createKey(folder.resolve("key")));
+    Path signers = Files.writeString(folder.resolve("signers"), "* " + Files.readString(folder.resolve("key.pub")));
+    String signed = land(method, main, head);
+    shared.git.get("-c", "gpg.ssh.allowedSignersFile=" + signers, "verify-commit", signed);
+    assertEquals(
+        shared.git.get("cat-file", "commit", unsigned),
+        shared.git.get("cat-file", "commit", signed).replaceFirst("gpgsig .*\n( .*\n)+", ""));
   }
 
   @Test

@@ -1,4 +1,5 @@
 package io.byssus.mergequeue.worker;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.byssus.proto.mergequeue.v1.Action;
 import io.byssus.proto.mergequeue.v1.Change;
@@ -71,6 +72,18 @@ final class SharedRepository {
       throw Git.failure("fast-import", imported);
     }
     return git.get("rev-parse", "refs/heads/" + branch);
+  }
+
+  /** Creates an SSH key, or skips the test if ssh-keygen is not installed. */
+  Path createKey(Path key) throws Exception {
+    assumeTrue(git.run("-c", "alias.key=!ssh-keygen -q -t ed25519 -N '' -f", "key", key.toString()).succeeded(), "needs ssh-keygen");
+    return key;
+  }
+
+  static void signWith(Git worker, Path key) throws Exception {
+    worker.get("config", "commit.gpgSign", "yes");
+    worker.get("config", "gpg.format", "ssh");
+    worker.get("config", "user.signingKey", key.toString());
   }
 
   /** A worker's copy of it. */
