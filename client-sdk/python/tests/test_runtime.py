@@ -6,9 +6,11 @@ import pickle
 import signal
 import subprocess
 import sys
+import threading
 import unittest
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Any
 
@@ -120,6 +122,23 @@ class RuntimeTest(unittest.TestCase):
                 next(records.MultiWrite(iter([kv.MultiWriteRequest()]), timeout=TIMEOUT))
             self.assertEqual(grpc.StatusCode.UNIMPLEMENTED, caught.exception.code())
         self.assertEqual(FOUND, kv_grpc.KvService.Get(kv.GetRequest(), self.endpoint, insecure=True))
+
+    def test_the_refusal_of_a_proxy_is_named(self) -> None:
+        # Without a method do_CONNECT, the handler refuses every tunnel.
+        with ThreadingHTTPServer(("127.0.0.1", 0), BaseHTTPRequestHandler) as proxy:
+            threading.Thread(target=proxy.serve_forever, daemon=True).start()
+            self.addCleanup(proxy.shutdown)
+            variables = {"grpc_proxy": f"http://127.0.0.1:{proxy.server_port}", "no_grpc_proxy": "other"}
+            script = f"import byssus; byssus.Client({self.endpoint!r}, timeout=3).namespace('a').get('b')"
+            result = subprocess.run(
+                [sys.executable, "-c", script],
+                env=os.environ | variables,
+                capture_output=True,
+                text=True,
+                timeout=TIMEOUT,
+                check=False,
+            )
+        self.assertIn("add the host to no_proxy", result.stderr)
 
     def test_a_client_that_made_no_call_works_in_a_child(self) -> None:
         self.assertEqual(["found"], self.fork("unused"))

@@ -77,13 +77,20 @@ def from_grpc(failure: grpc.RpcError) -> ByssusError:
         detail.Unpack(retry)
     reason = info.reason or _WITHOUT_DETAILS.get(failure.code(), NO_RESPONSE)
     if reason == NO_RESPONSE:
-        advice = "check the endpoint, and ca_file if the cluster uses TLS"
-        return UnavailableError(f"no response ({advice}): {failure.details()}", reason)
+        return UnavailableError(f"no response ({_advice(failure.details())}): {failure.details()}", reason)
     if not retry.HasField("retry_delay"):
         return _BY_REASON.get(reason, ByssusError)(failure.details(), reason)
     error = UnavailableError(failure.details(), reason)
     error.retry_after = retry.retry_delay.ToMilliseconds() / 1000
     return error
+
+
+def _advice(details: str | None) -> str:
+    if "HTTP proxy" in (details or ""):
+        return "the proxy in grpc_proxy, https_proxy or http_proxy refused; add the host to no_proxy"
+    if "http2 header with status" in (details or ""):
+        return "a proxy or web server responded instead of a dispatcher; check its rules and its log"
+    return "check the endpoint, and ca_file if the cluster uses TLS"
 
 
 def may_be_written(error: ByssusError) -> bool:
