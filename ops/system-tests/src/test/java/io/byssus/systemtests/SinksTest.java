@@ -136,7 +136,7 @@ final class SinksTest {
                         .get(Key.of("0"), LINEARIZABLE)
                         .orElseThrow()
                         .valueUtf8()));
-        await(() -> warnings(run, "byssus changes dead-letters mirror") == 1);
+        await(() -> warnings(run, "byssus dead-letters mirror") == 1);
 
         // A later table with the same name, which sorts first, must not ask for the served name.
         commit(producer, List.of(emptyTable(kafka, new TableName("archive", "order_lines"))));

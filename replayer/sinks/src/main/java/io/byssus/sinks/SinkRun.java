@@ -170,8 +170,7 @@ final class SinkRun implements GenerationRun {
           PartStates.running("dead letters", Role.NOTICE)
               .setRecords(sink.deadLetters())
               .addWarnings(
-                  "some changes could not be written since the sink started; 'byssus changes"
-                      + " dead-letters "
+                  "some changes could not be written since the sink started; 'byssus dead-letters "
                       + names.sink()
                       + "' lists those that remain"));
     }

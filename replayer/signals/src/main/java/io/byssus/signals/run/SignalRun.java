@@ -312,8 +312,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
       events.addWarnings(
           counts.deadLetters()
               + (counts.deadLetters() == 1 ? " event" : " events")
-              + " could not be read; see the dead-letter topic "
-              + names.deadLetters()
+              + " could not be read; 'byssus dead-letters %s/%s' lists those that remain".formatted(names.definition().kind(), names.definition().name())
               + "; most recent error: "
               + counts.lastProblem());
     }

@@ -340,7 +340,7 @@ public final class WebhookRun implements GenerationRun {
     offsets.map(OffsetBackup::warnings).ifPresent(part::addAllWarnings);
     if (meters.deadLetters() > 0) {
       part.addWarnings(
-          "%d changes could not be delivered; 'byssus changes dead-letters %s' lists those that remain"
+          "%d changes could not be delivered; 'byssus dead-letters %s' lists those that remain"
               .formatted(meters.deadLetters(), names.sink()));
     }
     return part.build();
