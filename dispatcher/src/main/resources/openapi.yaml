@@ -243,6 +243,20 @@ paths:
                         more: *flag
                   warnings: *texts
         default: *error
+  /v1/topics/{topic}/events:
+    post:
+      operationId: sendEvents
+      summary: Write up to 1,000 events to a topic that a definition reads
+      x-rpc: byssus.signals.v1.SignalService/SendEvents
+      parameters: [{name: topic, in: path, required: true, schema: *text}]
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {oneOf: [*object, {type: array, items: *object}]}}
+          application/x-ndjson: {schema: *text}
+      responses:
+        '204': {description: All events are stored}
+        default: *error
   /v1/aggregates:
     get:
       operationId: getAggregates

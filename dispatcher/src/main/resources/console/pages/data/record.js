@@ -79,12 +79,16 @@ function staleness(context, derived) {
 /** @param {{name: string, recordKey: byssus.kv.v1.Key}} props */
 function Snippets({ name, recordKey }) {
   const [client, setClient] = useState('curl');
+  // A caller who may not list the nodes gets a placeholder.
+  const nodes = useQuery((signal) => call('byssus.admin.v1.AdminService/ListNodes', { pageSize: 1000 }, signal), []);
+  const dispatcher = nodes.data?.nodes.find((node) => node.role === 'DISPATCHER' && node.up);
   const snippets = readSnippets(name, recordKey, {
     origin: new URL('.', location.href).href.slice(0, -1),
     secure: identity.value?.mode === 'enforce',
+    endpoint: dispatcher?.address ?? 'DISPATCHER:7400',
   });
   const choice = html`<${Segmented} label="Client" options=${Object.keys(snippets)} value=${client} onChange=${setClient} />`;
-  return html`<${Card} title="Read it from code" note=${client !== 'curl' && 'with a connected client'} actions=${choice}><${Command} text=${snippets[client]} /><//>`;
+  return html`<${Card} title="Read it from code" actions=${choice}><${Command} text=${snippets[client]} /><//>`;
 }
 
 /**

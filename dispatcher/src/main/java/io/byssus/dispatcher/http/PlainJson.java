@@ -12,6 +12,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.byssus.model.ByssusException;
 import java.util.Base64;
 import java.util.List;
 
@@ -60,6 +61,21 @@ final class PlainJson {
     } catch (JsonParseException e) {
       return new JsonPrimitive(text);
     }
+  }
+
+  /** Splits one JSON value, a JSON array or JSON Lines into events, which the RPC validates. */
+  static List<String> events(ByteString body) {
+    if (!body.isValidUtf8()) {
+      throw ByssusException.invalid("body", "must be JSON in UTF-8");
+    }
+    String text = body.toStringUtf8().replaceFirst("^\uFEFF", "").strip();
+    JsonElement whole = parse(text);
+    if (whole instanceof JsonArray events) {
+      return events.asList().stream().map(JsonElement::toString).toList();
+    }
+    return whole instanceof JsonObject
+        ? List.of(text)
+        : text.lines().filter(line -> !line.isBlank()).toList();
   }
 
   /** Adds text, or Base64 under a longer name if the bytes are not UTF-8. */

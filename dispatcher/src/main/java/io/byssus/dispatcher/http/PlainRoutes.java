@@ -107,6 +107,7 @@ final class PlainRoutes {
       case "byssus.kv.v1.KvService/Put" -> PlainWrites.put(call);
       case "byssus.kv.v1.KvService/Delete" -> PlainWrites.delete(call);
       case "byssus.kv.v1.KvService/Increment" -> PlainWrites.increment(call);
+      case "byssus.signals.v1.SignalService/SendEvents" -> PlainWrites.sendEvents(call);
       default -> {
         if (call.method().isStream()
             && call.exchange().request().method().equals(HttpMethod.HEAD)) {

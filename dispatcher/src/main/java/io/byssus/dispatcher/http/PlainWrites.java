@@ -89,6 +89,20 @@ final class PlainWrites {
         });
   }
 
+  static void sendEvents(PlainCall call) {
+    var compression = new Compression(call.exchange(), "");
+    compression.checkRequest();
+    Message.Builder request = call.parameters().toRequest(call.method().emptyRequest());
+    call.call(
+        () ->
+            request
+                .setField(
+                    PlainCall.field(request, "events"),
+                    PlainJson.events(compression.decompress(call.exchange().takeBody())))
+                .build(),
+        stored -> respondEmpty(call));
+  }
+
   private static void write(
       PlainCall call, Supplier<Message> request, Consumer<WriteResponse> tookEffect) {
     call.call(

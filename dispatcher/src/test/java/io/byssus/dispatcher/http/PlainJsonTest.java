@@ -1,26 +1,36 @@
 package io.byssus.dispatcher.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import com.google.protobuf.StringValue;
+import com.google.protobuf.ByteString;
+import io.byssus.model.ByssusException;
 import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 
 final class PlainJsonTest {
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "987654321098765.43",
-        "-1234567890123456789012345678901234567890.10",
-        "1234567890123456789012345678901234567890",
-        "0.00000001",
-        "\"NaN\""
-      })
-  void storedNumbersKeepTheirText(String number) {
-    String stored = "{\"total\":[" + number + "]}";
-    assertEquals(
-        "{\"value\":" + stored + "}",
-        PlainJson.of(StringValue.of(stored), List.of("value")).toString());
+  private static final String FIRST = "{\"amount\":12345678901234567890.10,\"note\":null}";
+  private static final String SECOND = "{\"user\":\"<Zoë>\"}";
+
+  @Test
+  void anArrayAndJsonLinesGiveTheSameEvents() {
+    assertEquals(List.of(FIRST, SECOND), events("[\n" + FIRST + ",\n" + SECOND + "\n]"));
+    assertEquals(List.of(FIRST, SECOND), events("\uFEFF" + FIRST + "\r\n\r\n" + SECOND + "\r\n"));
+  }
+
+  @Test
+  void oneEventMaySpanLines() {
+    assertEquals(List.of("{\n\"a\": 1\n}"), events("{\n\"a\": 1\n}\n"));
+  }
+
+  @Test
+  void anInvalidLineIsLeftForTheRpcToRefuse() {
+    assertEquals(List.of(FIRST, "{a"), events(FIRST + "\n{a"));
+    assertEquals(List.of(), events(" "));
+    assertThrows(ByssusException.class, () -> PlainJson.events(ByteString.fromHex("fffe7b00")));
+  }
+
+  private static List<String> events(String body) {
+    return PlainJson.events(ByteString.copyFromUtf8(body));
   }
 }

@@ -194,7 +194,11 @@ final class SecureConsoleTest {
     BROWSER.awaitText(".command", "curl", "/salaries/records?partitionKey=a%26b&sortKey=c");
     BROWSER.screenshot("record");
     BROWSER.click("Python");
-    BROWSER.awaitText(".command", "client.namespace(\"salaries\").get((\"a&b\", \"c\"))");
+    BROWSER.awaitText(
+        ".command",
+        "client = byssus.Client(\"",
+        "ca_file=",
+        "client.namespace(\"salaries\").get((\"a&b\", \"c\"))");
 
     records.put(key, new byte[] {-1, '\r'}, WriteOptions.defaults().withTtl(Duration.ofDays(1)));
     StoredRecord other = records.get(key, latest).orElseThrow();

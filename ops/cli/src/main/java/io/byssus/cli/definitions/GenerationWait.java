@@ -1,10 +1,10 @@
 package io.byssus.cli.definitions;
-import io.byssus.cli.core.Streams;
-import io.byssus.cli.text.ProgressLine;
 
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.StatusPoll;
+import io.byssus.cli.core.Streams;
 import io.byssus.cli.core.TransferProgress;
+import io.byssus.cli.text.ProgressLine;
 import io.byssus.client.DefinitionsClient;
 import io.byssus.client.definitions.DefinitionDescription;
 import io.byssus.client.definitions.GenerationDescription;
@@ -13,7 +13,6 @@ import io.byssus.client.definitions.PartDescription;
 import io.byssus.proto.definitions.v1.PartStatus.Reason;
 import io.byssus.runtime.Await;
 import io.byssus.runtime.PollInterval;
-import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -103,7 +102,8 @@ public final class GenerationWait {
     }
   }
 
-  private int poll(List<DefinitionDescription> applied, Duration patience) throws InterruptedException {
+  private int poll(List<DefinitionDescription> applied, Duration patience)
+      throws InterruptedException {
     long begin = nanos.getAsLong();
     long end = begin + patience.toNanos();
     List<Awaited> waiting = new ArrayList<>();
@@ -197,7 +197,11 @@ public final class GenerationWait {
   }
 
   private static String progressLine(Awaited awaited, int others) {
-    return "waiting for " + awaited + (others == 0 ? "" : " and " + others + " more") + ": " + awaited.progress;
+    return "waiting for "
+        + awaited
+        + (others == 0 ? "" : " and " + others + " more")
+        + ": "
+        + awaited.progress;
   }
 
   /** Follows a definition to a generation that was built for the same text. */

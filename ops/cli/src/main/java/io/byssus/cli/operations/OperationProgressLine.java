@@ -1,12 +1,11 @@
 package io.byssus.cli.operations;
-import io.byssus.cli.text.ProgressLine;
 
 import io.byssus.cli.core.Streams;
 import io.byssus.cli.core.TransferProgress;
+import io.byssus.cli.text.ProgressLine;
 import io.byssus.client.operations.OperationDescription;
 import io.byssus.client.operations.OperationProgress;
 import io.byssus.model.ByteCount;
-import java.io.PrintStream;
 import java.time.Duration;
 import java.util.function.LongFunction;
 
@@ -20,7 +19,9 @@ public final class OperationProgressLine {
   private final ProgressLine display;
 
   public OperationProgressLine(Streams streams) {
-    display = new ProgressLine(streams.err(), streams.terminal(), Duration.ofSeconds(2), System::nanoTime);
+    display =
+        new ProgressLine(
+            streams.err(), streams.terminal(), Duration.ofSeconds(2), System::nanoTime);
   }
 
   /** Shows an operation as it stands. */

@@ -25,7 +25,9 @@ final class ProgressLineTest {
 
   /** Returns the lines that remain visible. */
   private List<String> run(boolean terminal) {
-    var line = new ProgressLine(new PrintStream(written, true, UTF_8), terminal, Duration.ofSeconds(10), () -> nanos);
+    var line =
+        new ProgressLine(
+            new PrintStream(written, true, UTF_8), terminal, Duration.ofSeconds(10), () -> nanos);
     for (int second = 0; second < 25; second++) {
       nanos = Duration.ofSeconds(second).toNanos();
       line.show("step " + second);

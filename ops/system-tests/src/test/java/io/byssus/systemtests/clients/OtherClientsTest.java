@@ -219,6 +219,28 @@ final class OtherClientsTest {
   }
 
   @Test
+  void eventsAreSentWithPlainHttp() throws Exception {
+    String post = "POST /v1/topics/taps/events";
+    String event =
+        "{\"user\": \"plain\", \"id\": \"p%d\", \"time\": " + Instant.now().toEpochMilli() + "}";
+    send(400, post, event.formatted(0) + "\nnonsense");
+    send(400, post, "");
+    send(400, "POST /v1/topics/unread/events", event.formatted(0));
+    send(204, post, event.formatted(1));
+    send(204, post, "[" + event.formatted(2) + "]");
+    send(204, post, event.formatted(3) + "\n" + event.formatted(4) + "\n");
+    Awaitility.await()
+        .atMost(TIMEOUT)
+        .untilAsserted(
+            () ->
+                assertEquals(
+                    4,
+                    json("/v1/aggregates?names=counts&keys=plain")
+                        .at("/results/0/values/count_1d")
+                        .asInt()));
+  }
+
+  @Test
   void aScanHasPagesAndMarksBinaryKeys() throws Exception {
     send(204, "PUT " + NOTES + "/17/a", "1");
     send(204, "PUT " + NOTES + "/17/%FF", "2");

@@ -23,7 +23,8 @@ final class CommitSigner {
           GIT_AUTHOR_NAME=$(field %an) GIT_AUTHOR_EMAIL=$(field %ae) GIT_AUTHOR_DATE=@$(field %ad) \\
           GIT_COMMITTER_NAME=$(field %cn) GIT_COMMITTER_EMAIL=$(field %ce) GIT_COMMITTER_DATE=@$(field %cd) \\
           git -c i18n.commitEncoding=UTF-8 commit-tree "-S$key" "$@" "$unsigned^{tree}"
-      }; sign""";
+      }; sign\
+      """;
 
   private CommitSigner() {}
 
@@ -33,12 +34,15 @@ final class CommitSigner {
     if (!git.get("config", "--type=bool", "--default=false", "commit.gpgSign").equals("true")) {
       return commit;
     }
-    List<String> command = new ArrayList<>(List.of("-c", "alias.byssus-sign=" + SCRIPT, "byssus-sign", commit));
+    List<String> command =
+        new ArrayList<>(List.of("-c", "alias.byssus-sign=" + SCRIPT, "byssus-sign", commit));
     parents.forEach(parent -> command.addAll(List.of("-p", parent)));
     Result signed = git.run(command, Map.of(), "");
     if (!signed.succeeded()) {
       throw new GitException(
-          "git could not sign a commit: " + signed.message() + "; give the worker a key that needs no passphrase, or set commit.gpgSign to false");
+          "git could not sign a commit: "
+              + signed.message()
+              + "; give the worker a key that needs no passphrase, or set commit.gpgSign to false");
     }
     return signed.output().strip();
   }

@@ -1,6 +1,4 @@
 package io.byssus.mergequeue.worker;
-import java.nio.file.Files;
-import java.util.Map;
 
 import static io.byssus.mergequeue.worker.SharedRepository.change;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -10,8 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.byssus.mergequeue.worker.CandidateMaker.ConflictException;
 import io.byssus.proto.mergequeue.v1.MergeMethod;
 import io.byssus.proto.mergequeue.v1.Step;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,9 +44,15 @@ final class LandingsTest {
   @ParameterizedTest
   @EnumSource(names = {"MERGE", "SQUASH", "REBASE"})
   void aWorkerThatSignsMakesTheSameCommitWithASignature(MergeMethod method) throws Exception {
-    String object = shared.git.get("cat-file", "commit", shared.commit("first", main, "First", "first=1"));
+    String object =
+        shared.git.get("cat-file", "commit", shared.commit("first", main, "First", "first=1"));
     String authored = object.replace("author Ada", "author Zoë O'Neil") + "\n\nGröße $HOME\n";
-    String head = shared.git.run(List.of("hash-object", "-t", "commit", "-w", "--stdin"), Map.of(), authored).output().strip();
+    String head =
+        shared
+            .git
+            .run(List.of("hash-object", "-t", "commit", "-w", "--stdin"), Map.of(), authored)
+            .output()
+            .strip();
     String unsigned = land(method, main, head);
 
     SharedRepository.signWith(shared.git, folder.resolve("absent"));
@@ -54,7 +60,9 @@ final class LandingsTest {
     assertTrue(refusal.contains("commit.gpgSign"), refusal);
 
     SharedRepository.signWith(shared.git, shared.createKey(folder.resolve("key")));
-    Path signers = Files.writeString(folder.resolve("signers"), "* " + Files.readString(folder.resolve("key.pub")));
+    Path signers =
+        Files.writeString(
+            folder.resolve("signers"), "* " + Files.readString(folder.resolve("key.pub")));
     String signed = land(method, main, head);
     shared.git.get("-c", "gpg.ssh.allowedSignersFile=" + signers, "verify-commit", signed);
     assertEquals(

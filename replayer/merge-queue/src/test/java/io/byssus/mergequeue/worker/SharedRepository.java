@@ -1,4 +1,5 @@
 package io.byssus.mergequeue.worker;
+
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.byssus.proto.mergequeue.v1.Action;
@@ -76,7 +77,10 @@ final class SharedRepository {
 
   /** Creates an SSH key, or skips the test if ssh-keygen is not installed. */
   Path createKey(Path key) throws Exception {
-    assumeTrue(git.run("-c", "alias.key=!ssh-keygen -q -t ed25519 -N '' -f", "key", key.toString()).succeeded(), "needs ssh-keygen");
+    assumeTrue(
+        git.run("-c", "alias.key=!ssh-keygen -q -t ed25519 -N '' -f", "key", key.toString())
+            .succeeded(),
+        "needs ssh-keygen");
     return key;
   }
 

@@ -312,7 +312,8 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
       events.addWarnings(
           counts.deadLetters()
               + (counts.deadLetters() == 1 ? " event" : " events")
-              + " could not be read; 'byssus dead-letters %s/%s' lists those that remain".formatted(names.definition().kind(), names.definition().name())
+              + " could not be read; 'byssus dead-letters %s/%s' lists those that remain"
+                  .formatted(names.definition().kind(), names.definition().name())
               + "; most recent error: "
               + counts.lastProblem());
     }
