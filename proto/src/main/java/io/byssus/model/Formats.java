@@ -95,6 +95,9 @@ public final class Formats {
   /** Views have {@code having}, and indexes have several fields, directions and {@code each}. */
   public static final int COMPOSITE_INDEXES = 5;
 
+  /** The first format in which a result's quota passes to the next generation that serves it. */
+  public static final int SERVED_QUOTAS = 5;
+
   /** The highest format that this release reads, and writes once the cluster has reached it. */
   public static final int HIGHEST = 5;
 

@@ -5,6 +5,7 @@ import static java.util.function.Predicate.not;
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.model.ByssusException;
 import io.byssus.model.CallerNames;
+import io.byssus.model.Formats;
 import io.byssus.proto.admin.v1.CallerLimit;
 import io.byssus.proto.admin.v1.Quota;
 import io.byssus.proto.internal.v1.MapChange;
@@ -48,14 +49,33 @@ final class NamespaceQuotas {
     return change(image, command.getNamespace(), entry -> with(entry, limit));
   }
 
+  /** Returns {@code target} with the quota and the callers' limits of {@code source}. */
+  static NamespaceEntry.Builder copied(NamespaceEntry source, NamespaceEntry target) {
+    return with(target, source.getQuota())
+        .clearCallerLimits()
+        .addAllCallerLimits(source.getCallerLimitsList());
+  }
+
   private static List<MapChange> change(
       ClusterImage image, String name, Function<NamespaceEntry, NamespaceEntry.Builder> change) {
     NamespaceEntry present = image.namespace(name).orElseThrow(() -> image.namespaceNotFound(name));
-    // A running load follows the quota of the namespace that it replaces.
-    return Stream.concat(Stream.of(present), ReplaceRules.keptBeside(image, present).stream())
+    // A running load and a kept generation follow the quota of the namespace that has the name.
+    return Stream.of(
+            List.of(present), ReplaceRules.keptBeside(image, present), kept(image, present))
+        .flatMap(List::stream)
         .flatMap(entry -> Stream.of(change.apply(entry).build()).filter(not(entry::equals)))
         .map(entry -> MapChange.newBuilder().setNamespace(entry).build())
         .toList();
+  }
+
+  /** The namespaces of the kept generations that served the same name before. */
+  private static List<NamespaceEntry> kept(ClusterImage image, NamespaceEntry serving) {
+    String name = serving.getServedAs();
+    return name.isEmpty() || image.format() < Formats.SERVED_QUOTAS
+        ? List.of()
+        : image.namespaces().stream()
+            .filter(entry -> ClusterImage.isActive(entry) && entry.getWasServedAs().equals(name))
+            .toList();
   }
 
   private static NamespaceEntry.Builder with(NamespaceEntry entry, CallerLimit limit) {

@@ -66,10 +66,21 @@ final class ServedNames {
         .filter(entry -> !entry.getServedAs().equals(name))
         .map(
             entry ->
-                entry.toBuilder()
+                withLimitsOf(state, name, entry)
                     .setServedAs(name)
                     .setWasServedAs(recorded ? entry.getServedAs() : ""))
         .map(entry -> MapChange.newBuilder().setNamespace(entry).build());
+  }
+
+  /** The quota and the callers' limits belong to the name, so its next namespace takes them. */
+  private static NamespaceEntry.Builder withLimitsOf(
+      ControlPlaneState state, String name, NamespaceEntry next) {
+    return state
+        .image()
+        .namespace(name)
+        .filter(serving -> state.format() >= Formats.SERVED_QUOTAS)
+        .map(serving -> NamespaceQuotas.copied(serving, next))
+        .orElseGet(next::toBuilder);
   }
 
   /** Records the names that kept generations lost before {@link Formats#ACCESS_CONTROL}. */
