@@ -95,7 +95,7 @@ public final class FullNamespaces {
           ErrorCode.OVERLOADED,
           "shard "
               + shard
-              + " accepts no more data, because the disk is nearly full on "
+              + " accepts no more data, because the disk is nearly full or failing on "
               + String.join(", ", servers)
               + "; reads and deletes continue. Free space or add servers ('byssus admin status')",
           List.of(),

@@ -44,7 +44,7 @@ final class FullDisksTest {
     seat.full.admit(RULES, PUT);
     seat.hear(report("b").setWritableBytes(0));
     assertEquals(ErrorCode.OVERLOADED, refusal(PUT).code());
-    assertTrue(refusal(PUT).getMessage().contains("the disk is nearly full on a, b;"));
+    assertTrue(refusal(PUT).getMessage().contains("the disk is nearly full or failing on a, b;"));
     refusal(DELETE.toBuilder().mergeFrom(PUT).build());
     seat.full.admit(RULES, DELETE);
     assertTrue(seat.disks.isFull(SHARD));

@@ -68,6 +68,11 @@ public final class SmallDisk implements AutoCloseable {
     Files.deleteIfExists(filler());
   }
 
+  /** Changes mount options, such as {@code ro}, {@code size=8m} or {@code nr_inodes=1}. */
+  public void remount(String options) throws IOException {
+    run("mount", "-o", "remount," + options, path.toString());
+  }
+
   private Path filler() {
     return path.resolve(".filler");
   }

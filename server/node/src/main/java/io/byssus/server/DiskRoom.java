@@ -3,10 +3,16 @@ package io.byssus.server;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ByteCount;
 import io.byssus.proto.admin.v1.DiskUsage;
+import io.byssus.runtime.ServiceLoop;
+import io.byssus.runtime.WriteProbe;
 import io.byssus.runtime.config.DataSize;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -20,10 +26,16 @@ final class DiskRoom {
   private static final Logger log = LoggerFactory.getLogger(DiskRoom.class);
   private static final long MAX_DEFAULT_MIN_FREE = DataSize.ofGib(1).bytes();
 
+  private static final Duration PROBE_INTERVAL = Duration.ofSeconds(10);
+
+  /** With less free space, a failed probe only shows that the disk is full. */
+  private static final long PROBE_BYTES = 1 << 20;
+
   private final Supplier<DiskUsage> disk;
   private final LongSupplier unflushedBytes;
   private final Optional<DataSize> minFree;
   private boolean full;
+  private volatile Optional<String> unwritable = Optional.empty();
 
   DiskRoom(Supplier<DiskUsage> disk, LongSupplier unflushedBytes, Optional<DataSize> minFree) {
     this.disk = disk;
@@ -42,6 +54,30 @@ final class DiskRoom {
       }
     }
     return bytes;
+  }
+
+  /** Repeats {@link #probe} on its own thread, because a failing disk can block it. */
+  ServiceLoop startProbing(Path directory) {
+    return ServiceLoop.named("disk-probe")
+        .interval(PROBE_INTERVAL)
+        // An interrupt would make the probe fail.
+        .unblockWith(() -> {})
+        .build(() -> probe(directory))
+        .start();
+  }
+
+  /** Finds a disk that has free bytes but refuses writes: it is read-only, or has no inodes. */
+  void probe(Path directory) {
+    BooleanSupplier hasSpace = () -> disk.get().getFreeBytes() >= PROBE_BYTES;
+    // The probe would create a directory that has vanished.
+    Optional<String> problem =
+        Files.isDirectory(directory) && hasSpace.getAsBoolean()
+            ? WriteProbe.problem(directory, 0).filter(why -> hasSpace.getAsBoolean())
+            : Optional.empty();
+    if (unwritable.isEmpty()) {
+      problem.ifPresent(why -> log.error("Failed to write a test file: {}", why));
+    }
+    unwritable = problem;
   }
 
   /** The disk's usage, with {@code writable_bytes} unless the disk cannot be measured. */
@@ -72,7 +108,10 @@ final class DiskRoom {
     } else if (wasFull && !full) {
       log.info("The disk has room for writes again: free={}", ByteCount.show(usage.getFreeBytes()));
     }
-    return usage.toBuilder().setMinFreeBytes(kept).setWritableBytes(full ? 0 : room).build();
+    DiskUsage.Builder limited =
+        usage.toBuilder().setMinFreeBytes(kept).setWritableBytes(full ? 0 : room);
+    unwritable.ifPresent(why -> limited.setError(why).setWritableBytes(0));
+    return limited.build();
   }
 
   /** The bytes that fit above {@code min-free-disk}; unlimited if the disk cannot be measured. */

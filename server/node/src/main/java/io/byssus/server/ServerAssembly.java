@@ -174,6 +174,7 @@ final class ServerAssembly implements NodeRuntime.Assembly {
                     new LoadBuildLoop.Dependencies(
                         map::current, store, storeRate, work, storage, loadRoom))
                 .start());
+    node.closeAtStop("disk probe", room.startProbing(data.path()));
     ReplicaFeed feed = node.closeAtStop("replica feed", new ReplicaFeed(host, room::measure));
     node.closeAtStop(
         "gRPC",

@@ -2,11 +2,18 @@ package io.byssus.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.proto.admin.v1.DiskUsage;
+import io.byssus.runtime.DiskMeter;
 import io.byssus.runtime.config.DataSize;
+import io.byssus.testkit.SmallDisk;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 final class DiskRoomTest {
   private static final long MIB = 1 << 20;
@@ -48,6 +55,28 @@ final class DiskRoomTest {
     assertEquals(0, writable(500 * GIB, 50 * GIB));
     assertEquals(11 * GIB, writable(500 * GIB, 51 * GIB));
     assertEquals(GIB, writable(500 * GIB, 41 * GIB));
+  }
+
+  @Test
+  void aDiskWithFreeBytesThatRefusesWritesHasNoRoom(@TempDir Path folder) throws IOException {
+    try (SmallDisk small = SmallDisk.mount(folder, 8)) {
+      var meter = new DiskMeter(folder, System::nanoTime);
+      room = new DiskRoom(meter::measure, () -> 0, Optional.empty());
+      for (String fault : List.of("ro", "rw,nr_inodes=1")) {
+        small.remount(fault);
+        room.probe(folder);
+        assertEquals(0, room.measure().getWritableBytes(), fault);
+        assertTrue(room.measure().getError().contains("refuses writes"), fault);
+
+        small.remount("rw,nr_inodes=100");
+        room.probe(folder);
+        assertTrue(room.measure().getWritableBytes() > 0);
+        assertEquals("", room.measure().getError());
+      }
+      small.fill();
+      room.probe(folder);
+      assertEquals("", room.measure().getError(), "a full disk has not failed");
+    }
   }
 
   @Test

@@ -28,6 +28,9 @@ public final class DiskHealth {
 
   private static final String REMEDY =
       "free space or enlarge the disk: see docs/operations/disks.md";
+  private static final String FAILED_REMEDY =
+      "check that the disk is mounted and writable, and has free inodes ('df -i'): see"
+          + " docs/operations/disks.md";
   private static final long FULL_BYTES = 64 << 10;
   private static final long PLENTY_BYTES = 10L << 30;
 
@@ -47,7 +50,8 @@ public final class DiskHealth {
       // A server's report also has its limit.
       NodeDescription node =
           users.stream().filter(DiskHealth::isServer).findFirst().orElse(users.get(0));
-      check(names, node.getDisk(), isServer(node) ? SERVER_REMEDY : REMEDY)
+      String remedy = isServer(node) ? SERVER_REMEDY : REMEDY;
+      check(names, node.getDisk(), node.getDisk().getError().isEmpty() ? remedy : FAILED_REMEDY)
           .ifPresent(findings::add);
     }
     checkRoomForReplicas(cluster, nodes, shards).ifPresent(findings::add);

@@ -177,7 +177,7 @@ final class RefusedWritesTest {
             .code());
     HttpResponse<String> put = http("PUT");
     assertEquals(429, put.statusCode());
-    assertTrue(put.body().contains("the disk is nearly full on server-"), put.body());
+    assertTrue(put.body().contains("the disk is nearly full or failing on server-"), put.body());
     assertEquals(204, http("DELETE").statusCode());
     client.namespace("buyers").delete(Key.of("b"));
     String visit = "{\"user\":\"ada\",\"id\":\"first-visit\",\"time\":%d}";
