@@ -109,7 +109,9 @@ public final class SpaceClient {
         space.getFreeBytes(),
         space.getPendingCompactions(),
         space.getFailedCompactionsList(),
-        text(space.getProblem()));
+        text(space.getProblem()),
+        space.getObstaclesList(),
+        space.getCompactionRequested());
   }
 
   private static Optional<String> text(String text) {

@@ -99,7 +99,8 @@ final class ServerAssembly implements NodeRuntime.Assembly {
                 config.applyThreads(),
                 new ReplicaMetrics(metrics, storage),
                 Optional.of(installer)));
-    SpaceLoop space = node.closeAtStop("space", new SpaceLoop(host).start());
+    var space = new SpaceLoop(host, () -> disk.measure().getFreeBytes(), SpaceLoop.STALL_TIMEOUT);
+    node.closeAtStop("space", space.start());
     long storeRate = config.store().map(StoreConfig::bytesPerSecond).orElse(1L);
     SnapshotLoop snapshots =
         node.closeAtStop(

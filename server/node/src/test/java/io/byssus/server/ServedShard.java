@@ -75,10 +75,10 @@ final class ServedShard implements AutoCloseable {
 
   private final EmbeddedKafka kafka;
   private final KafkaWal wal;
-  private final NodeStorage storage;
+  final NodeStorage storage;
   private final ProcessMetrics metrics;
-  private volatile ClusterImage map;
-  private final ReplicaHost host;
+  volatile ClusterImage map;
+  final ReplicaHost host;
   private final ReadWaits waits;
   private final Barriers barriers;
   private final TickLoop ticks;

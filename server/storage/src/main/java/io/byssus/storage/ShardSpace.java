@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.rocksdb.CompactRangeOptions;
@@ -24,12 +25,19 @@ import org.slf4j.LoggerFactory;
 public final class ShardSpace {
   private static final Logger log = LoggerFactory.getLogger(ShardSpace.class);
 
+  /** An estimate can include a block of the neighbouring namespace, which holds up to one value. */
+  public static final long ESTIMATE_ERROR_BYTES = 1_200_000;
+
   private final ShardStore store;
   private final UseCount uses;
   private final NodeStorage node;
   private final SpaceReclaimer reclaimer;
   private final Supplier<Set<Integer>> namespaces;
   private final Set<Integer> discarded;
+
+  /** The namespaces that were dropped before the shard was opened, and may still have rows. */
+  private final Set<Integer> unremoved = ConcurrentHashMap.newKeySet();
+
   private volatile Consumer<ReplayHaltedException> onFailure =
       failure -> log.error("Failed to free disk space", failure);
 
@@ -40,6 +48,7 @@ public final class ShardSpace {
     this.reclaimer = node.reclaimer();
     this.namespaces = namespaces;
     this.discarded = NamespaceTable.ids(store, ShardKeys.DISCARDED_PREFIX);
+    unremoved.addAll(NamespaceTable.ids(store, ShardKeys.DROPPED_PREFIX));
   }
 
   /** Sets what happens if a removal or a requested compaction fails, usually for lack of space. */
@@ -158,14 +167,44 @@ public final class ShardSpace {
     }
   }
 
+  /** Whether a removal or compaction waits for a reader of an earlier state, such as a dump. */
+  public boolean waitsForReader() {
+    return reclaimer.isBlocked(store);
+  }
+
+  /** The estimated bytes of dropped namespaces whose removal has failed or was interrupted. */
+  public long unremovedBytes() {
+    long sum = 0;
+    for (Map.Entry<Integer, Long> each : bytes(List.copyOf(unremoved)).entrySet()) {
+      if (each.getValue() > ESTIMATE_ERROR_BYTES) {
+        sum += each.getValue();
+      } else {
+        unremoved.remove(each.getKey());
+      }
+    }
+    return sum;
+  }
+
+  /** Starts to remove the {@link #unremovedBytes}. A failure halts the replica. */
+  public CompletableFuture<Void> resumeRemovals() {
+    List<Integer> ids = List.copyOf(unremoved);
+    unremoved.removeAll(ids);
+    return uses.during(() -> remove(ids));
+  }
+
   /** Removes the rows of the namespaces that a batch has just dropped. */
   void dropped(Set<Integer> before, Set<Integer> after) {
     if (!before.equals(after)) {
-      for (int id : store.compactor().large(Sets.difference(before, after))) {
-        CompletableFuture<Void> unused =
-            request(Kind.REMOVAL, id, options -> store.compactor().remove(List.of(id), options));
-      }
+      CompletableFuture<Void> unused = remove(Sets.difference(before, after));
     }
+  }
+
+  private CompletableFuture<Void> remove(Collection<Integer> namespaceIds) {
+    StoreCompactor compactor = store.compactor();
+    return CompletableFuture.allOf(
+        compactor.large(namespaceIds).stream()
+            .map(id -> request(Kind.REMOVAL, id, options -> compactor.remove(List.of(id), options)))
+            .toArray(CompletableFuture[]::new));
   }
 
   /** The job waits for older views, such as that of a digest, because they need the dead rows. */

@@ -69,6 +69,12 @@ final class SpaceReclaimer implements AutoCloseable {
     return queued.get(key).done;
   }
 
+  /** Whether a queued job of an owner is not ready. */
+  synchronized boolean isBlocked(Object owner) {
+    return queued.values().stream()
+        .anyMatch(job -> job.key.owner.equals(owner) && !job.ready.getAsBoolean());
+  }
+
   /** Cancels the jobs of an owner and waits until none runs. */
   synchronized void cancel(Object owner) {
     queued.values().removeIf(job -> job.key.owner.equals(owner) && job.done.cancel(false));

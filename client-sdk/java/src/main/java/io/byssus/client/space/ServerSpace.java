@@ -14,6 +14,8 @@ import java.util.Optional;
  * @param pendingCompactions the number of replicas whose requested compaction has not ended
  * @param failedCompactions why the last requested compaction has failed, for at most 10 replicas
  * @param problem why the server or one of its replicas was not measured
+ * @param obstacles what compactions and removals of purged namespaces wait for; at most 10
+ * @param compactionRequested whether a compaction was requested since the server started
  */
 public record ServerSpace(
     String nodeId,
@@ -23,9 +25,17 @@ public record ServerSpace(
     long freeBytes,
     int pendingCompactions,
     List<String> failedCompactions,
-    Optional<String> problem) {
-  /** Copies the list. */
+    Optional<String> problem,
+    List<String> obstacles,
+    boolean compactionRequested) {
+  /** Copies the lists. */
   public ServerSpace {
     failedCompactions = List.copyOf(failedCompactions);
+    obstacles = List.copyOf(obstacles);
+  }
+
+  /** Whether the server has reported its sizes. If it has not, they are 0. */
+  public boolean hasSizes() {
+    return problem.isEmpty() || replicaBytes + reserveBytes + otherBytes + freeBytes > 0;
   }
 }

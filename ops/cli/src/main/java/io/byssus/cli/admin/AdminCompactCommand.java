@@ -6,7 +6,7 @@ import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.Confirmation;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.StatusPoll;
+import io.byssus.cli.namespaces.SpaceWatch;
 import io.byssus.cli.text.SpaceText;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.space.NamespaceSpace;
@@ -20,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -37,7 +36,8 @@ import picocli.CommandLine.Parameters;
     footer = {"", "Examples:", "  byssus admin compact prices", "  byssus admin compact --yes"})
 final class AdminCompactCommand extends ClientCommand {
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
-  private static final Duration REPORT_INTERVAL = Duration.ofSeconds(30);
+  private static final Duration REPORT_INTERVAL = Duration.ofSeconds(15);
+  private static final String RESTARTED = "the server has restarted; run the command again";
 
   @Mixin private Output output;
   @Mixin private Confirmation confirmation;
@@ -51,7 +51,8 @@ final class AdminCompactCommand extends ClientCommand {
   @Override
   protected int run(ByssusClient client) throws IOException, InterruptedException {
     int id = name == null ? 0 : client.admin().describeNamespace(name).id();
-    long before = bytes(client.space().usage(), id);
+    SpaceWatch watch = new SpaceWatch(client, streams.err(), client.space().usage());
+    long before = bytes(watch.latest(), id);
     String plan =
         "This rewrites about %s in all replicas, and frees what deleted, expired and overwritten records take of it."
             .formatted(ByteCount.show(before));
@@ -60,16 +61,17 @@ final class AdminCompactCommand extends ClientCommand {
     }
     Map<String, String> skipped =
         name == null ? client.space().compact() : client.space().compact(name);
-    SpaceUsage after = awaitEnd(client);
+    awaitEnd(watch);
     List<String> failures = new ArrayList<>();
-    for (ServerSpace server : after.servers()) {
+    for (ServerSpace server : watch.latest().servers()) {
       Optional.ofNullable(skipped.get(server.nodeId()))
           .or(server::problem)
+          .or(() -> server.compactionRequested() ? Optional.empty() : Optional.of(RESTARTED))
           .map(List::of)
           .orElse(server.failedCompactions())
           .forEach(why -> failures.add(server.nodeId() + ": " + why));
     }
-    long left = bytes(after, id);
+    long left = bytes(watch.comparable(), id);
     long freed = Math.max(0, before - left);
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("freedBytes", freed).put("bytes", left);
@@ -79,7 +81,7 @@ final class AdminCompactCommand extends ClientCommand {
         json,
         "freed about %s; %s remain".formatted(ByteCount.show(freed), ByteCount.show(left)));
     failures.forEach(failure -> streams.report("not compacted: " + failure));
-    if (!failures.isEmpty()) {
+    if (watch.latest().servers().stream().anyMatch(each -> !each.failedCompactions().isEmpty())) {
       streams.report("if space is lacking, purge or delete a namespace, or enlarge the disk");
     }
     return failures.isEmpty() ? ExitCodes.OK : ExitCodes.FAILED;
@@ -91,21 +93,11 @@ final class AdminCompactCommand extends ClientCommand {
     return SpaceText.total(selected);
   }
 
-  private SpaceUsage awaitEnd(ByssusClient client) throws InterruptedException {
-    StatusPoll poll = new StatusPoll(streams.err());
-    AtomicInteger pending = new AtomicInteger();
-    while (true) {
-      Optional<SpaceUsage> ended =
-          Await.present(
-              REPORT_INTERVAL,
-              POLL_INTERVAL,
-              () ->
-                  poll.call(client.space()::usage)
-                      .filter(usage -> pending.updateAndGet(last -> pending(usage)) == 0));
-      if (ended.isPresent()) {
-        return ended.get();
-      }
-      streams.err().println(pending + " replica(s) are being compacted, or must catch up first");
+  private void awaitEnd(SpaceWatch watch) throws InterruptedException {
+    while (!Await.until(
+        REPORT_INTERVAL, POLL_INTERVAL, () -> watch.poll() && pending(watch.latest()) == 0)) {
+      streams.err().println(pending(watch.latest()) + " replica(s) remain to be compacted");
+      SpaceText.obstacles(watch.latest()).forEach(streams.err()::println);
     }
   }
 

@@ -49,14 +49,15 @@ final class AdminSpaceCommand extends ClientCommand {
       for (ServerSpace server : usage.servers()) {
         servers.row(
             server.nodeId(),
-            ByteCount.show(server.replicaBytes()),
-            ByteCount.show(server.reserveBytes()),
-            ByteCount.show(server.otherBytes()),
-            ByteCount.show(server.freeBytes()),
+            size(server, server.replicaBytes()),
+            size(server, server.reserveBytes()),
+            size(server, server.otherBytes()),
+            size(server, server.freeBytes()),
             server.problem().orElse(compactions(server)));
       }
       lines.add("");
       lines.addAll(servers.lines());
+      lines.addAll(SpaceText.obstacles(usage));
     }
     var purgeable = usage.namespaces().stream().filter(NamespaceSpace::purgeable).toList();
     if (!purgeable.isEmpty()) {
@@ -66,6 +67,10 @@ final class AdminSpaceCommand extends ClientCommand {
               + ByteCount.show(SpaceText.total(purgeable)));
     }
     return lines;
+  }
+
+  private static String size(ServerSpace server, long bytes) {
+    return server.hasSizes() ? ByteCount.show(bytes) : "-";
   }
 
   private static String compactions(ServerSpace server) {
@@ -78,16 +83,16 @@ final class AdminSpaceCommand extends ClientCommand {
   }
 
   private static ObjectNode json(ServerSpace server) {
-    ObjectNode json =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("id", server.nodeId())
-            .put("replicaBytes", server.replicaBytes())
-            .put("reserveBytes", server.reserveBytes())
-            .put("otherBytes", server.otherBytes())
-            .put("freeBytes", server.freeBytes())
-            .put("pendingCompactions", server.pendingCompactions());
+    ObjectNode json = JsonNodeFactory.instance.objectNode().put("id", server.nodeId());
+    if (server.hasSizes()) {
+      json.put("replicaBytes", server.replicaBytes())
+          .put("reserveBytes", server.reserveBytes())
+          .put("otherBytes", server.otherBytes())
+          .put("freeBytes", server.freeBytes())
+          .put("pendingCompactions", server.pendingCompactions());
+    }
     server.failedCompactions().forEach(json.putArray("failedCompactions")::add);
+    server.obstacles().forEach(json.putArray("obstacles")::add);
     server.problem().ifPresent(why -> json.put("problem", why));
     return json;
   }

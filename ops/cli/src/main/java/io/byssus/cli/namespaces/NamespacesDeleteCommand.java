@@ -65,7 +65,7 @@ final class NamespacesDeleteCommand extends ClientCommand {
                   + " namespaces undelete %1$s' restores it")
               .formatted(name));
     }
-    return new Purge(client, streams, output).run(List.of(id), shown);
+    return new Purge(client, streams, output).run(List.of(id), usage);
   }
 
   @Override

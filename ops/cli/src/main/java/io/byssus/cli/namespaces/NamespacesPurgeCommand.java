@@ -62,7 +62,7 @@ final class NamespacesPurgeCommand extends ClientCommand {
       return ExitCodes.FAILED;
     }
     List<Integer> ids = purged.stream().map(NamespaceSpace::id).toList();
-    return new Purge(client, streams, output).run(ids, purged);
+    return new Purge(client, streams, output).run(ids, usage);
   }
 
   /** A generation is purged as a whole, so one of its namespaces selects the others. */

@@ -5,17 +5,16 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Lists;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.StatusPoll;
 import io.byssus.cli.core.Streams;
 import io.byssus.cli.text.SpaceText;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.space.NamespaceSpace;
+import io.byssus.client.space.SpaceUsage;
 import io.byssus.model.ByteCount;
 import io.byssus.runtime.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicReference;
 
 /** Purges namespaces, waits a short time for their removal, and reports what it has freed. */
 record Purge(ByssusClient client, Streams streams, Output output) {
@@ -35,11 +34,16 @@ record Purge(ByssusClient client, Streams streams, Output output) {
   /**
    * Returns the exit code.
    *
-   * @param sizes the namespaces before the purge
+   * @param before the use of space before the purge
    */
-  int run(List<Integer> ids, List<NamespaceSpace> sizes) throws InterruptedException {
+  int run(List<Integer> ids, SpaceUsage before) throws InterruptedException {
+    Set<Integer> purged = Set.copyOf(ids);
+    List<NamespaceSpace> sizes = select(before, purged);
     Lists.partition(ids, IDS_PER_CALL).forEach(client.space()::purge);
-    List<NamespaceSpace> left = awaitRemoval(Set.copyOf(ids), sizes);
+    SpaceWatch watch = new SpaceWatch(client, streams.err(), before);
+    Await.until(
+        WAIT, POLL_INTERVAL, () -> watch.poll() && select(watch.comparable(), purged).isEmpty());
+    List<NamespaceSpace> left = select(watch.comparable(), purged);
     long freed = Math.max(0, SpaceText.total(sizes) - SpaceText.total(left));
     ObjectNode json = JsonNodeFactory.instance.objectNode().put("freedBytes", freed);
     json.putArray("purged").addAll(sizes.stream().map(SpaceText::json).toList());
@@ -51,24 +55,13 @@ record Purge(ByssusClient client, Streams streams, Output output) {
     if (!left.isEmpty()) {
       streams.err().println("The removal continues; 'byssus admin space' shows its progress:");
       SpaceText.table(left).lines().forEach(streams.err()::println);
+      SpaceText.problems(watch.latest()).forEach(streams.err()::println);
+      SpaceText.obstacles(watch.latest()).forEach(streams.err()::println);
     }
     return ExitCodes.OK;
   }
 
-  private List<NamespaceSpace> awaitRemoval(Set<Integer> ids, List<NamespaceSpace> before)
-      throws InterruptedException {
-    StatusPoll poll = new StatusPoll(streams.err());
-    AtomicReference<List<NamespaceSpace>> left = new AtomicReference<>(before);
-    Await.until(
-        WAIT,
-        POLL_INTERVAL,
-        () -> {
-          poll.call(client.space()::usage)
-              .map(
-                  now -> now.namespaces().stream().filter(each -> ids.contains(each.id())).toList())
-              .ifPresent(left::set);
-          return left.get().isEmpty();
-        });
-    return left.get();
+  private static List<NamespaceSpace> select(SpaceUsage usage, Set<Integer> ids) {
+    return usage.namespaces().stream().filter(each -> ids.contains(each.id())).toList();
   }
 }

@@ -3,9 +3,11 @@ package io.byssus.cli.text;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.byssus.client.space.NamespaceSpace;
+import io.byssus.client.space.SpaceUsage;
 import io.byssus.model.ByteCount;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Formats the disk space of namespaces. */
 public final class SpaceText {
@@ -20,6 +22,19 @@ public final class SpaceText {
     namespaces.forEach(
         each -> table.row(each.name(), each.id(), ByteCount.show(each.bytes()), use(each)));
     return table;
+  }
+
+  /** One line for each server that was not measured completely. */
+  public static Stream<String> problems(SpaceUsage usage) {
+    return usage.servers().stream()
+        .flatMap(server -> server.problem().map(why -> server.nodeId() + ": " + why).stream());
+  }
+
+  /** One line for each reason why a server does not free space now. */
+  public static List<String> obstacles(SpaceUsage usage) {
+    return usage.servers().stream()
+        .flatMap(server -> server.obstacles().stream().map(why -> server.nodeId() + ": " + why))
+        .toList();
   }
 
   private static String use(NamespaceSpace namespace) {
