@@ -46,7 +46,7 @@ public final class IndexSearch {
   /**
    * Creates a search of the store.
    *
-   * @param filters runs queries that have a filter, which would delay a network thread
+   * @param filters runs queries that have a filter or read lists, which would delay a network thread
    */
   public IndexSearch(StoreReads reads, Executor filters) {
     this.reads = reads;
@@ -67,7 +67,7 @@ public final class IndexSearch {
       filters.execute(step);
     } catch (RejectedExecutionException e) {
       throw new ByssusException(
-          ErrorCode.OVERLOADED, "too many queries with a filter are pending; try again", e);
+          ErrorCode.OVERLOADED, "too many queries with a filter or over a list are pending; try again", e);
     }
   }
 
@@ -108,7 +108,7 @@ public final class IndexSearch {
       if (!query.lastEntry().map(range::contains).orElse(true)) {
         throw IndexQuery.foreignToken();
       }
-      boolean plain = query.request().getFilter().isEmpty();
+      boolean plain = query.request().getFilter().isEmpty() && index.spec().each().isEmpty();
       this.inCall =
           Context.current().fixedContextExecutor(plain ? Runnable::run : IndexSearch.this::filter);
       this.merge = new EntryMerge(range, query.lastEntry(), this::scan, inCall);

@@ -13,12 +13,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
+import io.byssus.proto.internal.v1.NamespaceEntry;
 import io.byssus.proto.kv.v1.MultiScanRequest;
 import io.byssus.proto.kv.v1.MultiScanResponse;
 import io.byssus.proto.views.v1.FindRequest;
 import io.byssus.proto.views.v1.FindResponse;
 import io.byssus.proto.views.v1.QueryRequest;
 import io.byssus.tables.RowKey;
+import io.byssus.tables.ViewNames;
 import io.byssus.views.pipeline.RowId;
 import io.byssus.views.pipeline.RowIndexer;
 import io.byssus.views.pipeline.RowIndexer.Changes;
@@ -161,6 +163,25 @@ class CompositeIndexesTest {
     assertTrue(page.getSerializedSize() <= 4 << 20);
     assertFalse(page.getNextPageToken().isEmpty());
     assertEquals(9, index.find(all).size());
+  }
+
+  @Test
+  void listsAreNotRecheckedOnNetworkThreads() {
+    index.put(1, tagged(1, 1_000, ""));
+    List<Runnable> pending = new ArrayList<>();
+    CompletableFuture<FindResponse> page =
+        new IndexSearch(index, pending::add)
+            .find(
+                IndexQuery.of(tags(1).build()),
+                new IndexedGeneration(
+                    new ViewNames("test", "v", 7),
+                    index.plan,
+                    NamespaceEntry.getDefaultInstance()));
+    assertFalse(page.isDone());
+    while (!pending.isEmpty()) {
+      pending.remove(0).run();
+    }
+    assertEquals(1, page.join().getDocumentsCount());
   }
 
   @Test
