@@ -99,6 +99,8 @@ final class SuggestTest {
       byssus(0, second + " --leave-out firm.keyless.person_id", "");
       assertTrue(errors.contains("tagged is excluded: it may be a copy"), errors);
 
+      byssus(2, second + " --view keyless --only-views", "");
+      assertTrue(errors.contains("keyless is excluded: it has no primary key"), errors);
       String needed = byssus(0, second + " --view staff --only-views", "");
       assertTrue(
           needed.contains("tables:\n    - firm.staff\n    - \"firm.tag: #1\"\n    - firm.tagged\n"),

@@ -9,6 +9,7 @@ import io.byssus.cli.core.LocalClusters;
 import io.byssus.cli.core.Subcommand;
 import io.byssus.clustermap.AtomicFile;
 import io.byssus.definitions.yaml.Definitions;
+import io.byssus.model.ByssusException;
 import io.byssus.runtime.config.ConfigException;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.TableSelection;
@@ -133,8 +134,16 @@ public final class SuggestCommand extends Subcommand {
     Schema schema = read(source, url, patterns.isEmpty() ? List.of(all) : patterns, true);
     if (onlyViews && !schema.tables.isEmpty()) {
       var whole = new Suggestion(source, schema.tables, new DefinitionWriter(), schema.notes);
+      List<String> needed;
+      try {
+        needed = List.copyOf(whole.neededBy(views));
+      } catch (ByssusException e) {
+        // They can explain why a view's table is not captured.
+        schema.notes.lines().forEach(this::report);
+        throw e;
+      }
       // Checked again, so that the other tables cause no warnings.
-      schema = read(source, url, List.copyOf(whole.neededBy(views)), false);
+      schema = read(source, url, needed, false);
     }
     if (schema.tables.isEmpty()) {
       schema.notes.lines().forEach(this::report);
