@@ -59,7 +59,7 @@ final class DefinitionTrials {
     this.definitions = definitions;
   }
 
-  /** Adds the result of its check to each new or changed definition. It never fails. */
+  /** Adds the result of its check to each definition that is not built yet. It never fails. */
   List<AppliedDefinition> check(List<AppliedDefinition> applied, boolean dryRun) {
     Deadline deadline = dryRun ? deadline(TIMEOUT, 0.8) : deadline(APPLY_TIMEOUT, 0.3);
     List<AppliedDefinition> checked = new ArrayList<>();
@@ -68,9 +68,7 @@ final class DefinitionTrials {
       CheckedDefinition definition =
           definitions.stream().filter(one -> one.name().equals(name)).findFirst().orElseThrow();
       AppliedDefinition.Builder result = each.toBuilder().setCanTry(hasTrials(definition));
-      if (hasTrials(definition)
-          && each.getChange() != DefinitionChange.UNCHANGED
-          && !each.getInPlace()) {
+      if (hasTrials(definition) && needsBuild(each)) {
         try {
           RunTrialRequest.Builder request = request(definition).setCheckOnly(true);
           definitions.stream()
@@ -84,6 +82,13 @@ final class DefinitionTrials {
       checked.add(result.build());
     }
     return checked;
+  }
+
+  /** An unchanged definition may still wait for its migration. */
+  private static boolean needsBuild(AppliedDefinition applied) {
+    return (applied.getChange() != DefinitionChange.UNCHANGED && !applied.getInPlace())
+        || applied.getDefinition().getGenerationsList().stream()
+            .anyMatch(each -> each.getState() == GenerationState.BUILDING);
   }
 
   TryDefinitionResponse run(TryDefinitionRequest request) {

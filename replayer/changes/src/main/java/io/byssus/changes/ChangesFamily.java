@@ -111,8 +111,9 @@ public final class ChangesFamily implements TableFamily {
   }
 
   @Override
-  public Optional<RowLookup> lookup(String source, ChangeSourceSpec spec, ReplayerContext context) {
-    return Optional.of(TableRows.of(source, spec, context));
+  public Optional<RowLookup> lookup(
+      String source, int generation, ChangeSourceSpec spec, ReplayerContext context) {
+    return Optional.of(TableRows.lookup(source, generation, spec, context));
   }
 
   private static TargetSpec target(Object sink) {

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
+import org.apache.kafka.common.KafkaException;
 
 /** Checks and tries definitions that are not stored. */
 final class TrialService implements BindableService {
@@ -97,8 +98,8 @@ final class TrialService implements BindableService {
             .setColumn(problem.column())
             .setText(problem.text());
       }
-    } catch (IOException | IllegalStateException | IllegalArgumentException e) {
-      // A database, a secret or a plug-in is missing or fails.
+    } catch (IOException | KafkaException | IllegalStateException | IllegalArgumentException e) {
+      // A database, Kafka, a secret or a plug-in is missing or fails.
       throw new ByssusException(ErrorCode.NO_REPLICA, String.valueOf(e.getMessage()), e);
     } finally {
       running.release();

@@ -59,6 +59,7 @@ final class ViewTrialTest {
             joins: [{name: product, one: %2$s.products, by: code}]
           - {name: notes, many: namespace.notes, from: notes, by: _partition_key}
           - {name: mentions, many: namespace.notes, from: notes, by: id}
+          - {name: marks, many: %2$s.marks, by: order_id, orderBy: stars, limit: 1}
         having: size(row.buyer) == 0 || row.buyer.name != 'n3'
       """;
   private static final String READER =
@@ -107,11 +108,12 @@ final class ViewTrialTest {
                   client.namespace("notes").put(Key.of("" + i % 3, "s" + i), "{\"id\":" + i + "}"));
       String sources =
           SOURCES.formatted("%s", maria.port(), EmbeddedMariaDb.CAPTURE_USER, postgres.port());
-      String four = sources.formatted("shop.orders, shop.people, shop.items, shop.products");
+      String five =
+          sources.formatted("shop.orders, shop.people, shop.items, shop.products, shop.marks");
       String views = ORDERS.formatted("maria", "shop") + ORDERS.formatted("pg", "public");
-      command(0, four + views, "apply --dry-run")
+      command(0, five + views, "apply --dry-run")
           .expect(0, "View pg were not checked: ChangeSource pg is not running");
-      command(0, four, "apply --wait");
+      command(0, five, "apply --wait");
       checkMistakes(sources);
 
       List<Key> keys = IntStream.rangeClosed(0, 9).mapToObj(i -> Key.of("" + i)).toList();
@@ -135,8 +137,13 @@ final class ViewTrialTest {
       requireServed(derived);
       checkOutput();
       checkAggregates();
+      checkResults(keys);
 
+      // These trials do not wait until capture has noticed the renames.
+      postgres.execute("ALTER TABLE people RENAME pin TO code");
+      requireRefused(attempt(views, "views try --name pg 1"), "is withheld");
       maria.execute("ALTER TABLE shop.people CHANGE pin code TEXT");
+      requireRefused(attempt(views, "views try --name maria 1"), "shop.people cannot be read");
       Awaitility.await()
           .atMost(Duration.ofMinutes(2))
           .until(
@@ -146,14 +153,19 @@ final class ViewTrialTest {
                       .get("ChangeSource", "maria")
                       .toString()
                       .contains("TABLE_WITHHELD"));
-      CommandResult withheld = attempt(views, "views try --name maria 1");
-      assertTrue(
-          withheld.exitCode() > 0 && withheld.err().contains("is withheld"), withheld::toString);
-      assertFalse(withheld.output().contains("secret"), withheld::toString);
+      requireRefused(attempt(views, "views try --name maria 1"), "is withheld");
     }
   }
 
-  /** Order 1 has more items than a trial may read. MariaDB matches the addresses in any case. */
+  private static void requireRefused(CommandResult trial, String reason) {
+    assertTrue(trial.exitCode() > 0 && trial.err().contains(reason), trial::toString);
+    assertFalse(trial.output().contains("secret"), trial::toString);
+  }
+
+  /**
+   * Order 1 has more items than a trial may read. MariaDB matches the addresses in any case, and
+   * orders the marks, which all tie, differently than a view.
+   */
   private static String[] tables(String first, String binary, String code, String series) {
     return new String[] {
       first,
@@ -164,6 +176,10 @@ final class ViewTrialTest {
           .formatted(binary),
       "CREATE INDEX by_order ON items (order_id)",
       "CREATE TABLE later (id INT PRIMARY KEY)",
+      "CREATE TABLE marks (name VARCHAR(9) PRIMARY KEY, order_id BIGINT, stars INT, judge NUMERIC)",
+      "INSERT INTO marks SELECT CONCAT(CASE seq WHEN 1 THEN 'B' ELSE 'a' END, seq), 4, 5, 3.00 FROM"
+          + " "
+          + series.formatted(120),
       "INSERT INTO people SELECT seq, CONCAT('o''', seq), CONCAT('n', seq), 'secret' FROM "
           + series.formatted(6),
       "INSERT INTO orders SELECT seq, CONCAT(CASE seq WHEN 5 THEN 'O''' ELSE 'o''' END, NULLIF(seq,"
@@ -192,6 +208,7 @@ final class ViewTrialTest {
             .err()
             .contains("not checked"));
     command(0, later, "apply").expect(0, "warning: <stdin>:1:", "View later is created");
+    command(2, later, "apply --dry-run").expect(2, "does not capture table shop.later");
     client.definitions().delete("View", "later");
     Awaitility.await()
         .atMost(Duration.ofMinutes(2))
@@ -253,6 +270,33 @@ final class ViewTrialTest {
               .strip(),
           result.json().orElseThrow());
     }
+  }
+
+  /** Without 'document', a result shows every field of the rows that were read. */
+  private void checkResults(List<Key> keys) {
+    command(
+        0,
+        "{apiVersion: byssus/v1, kind: Segment, metadata: {name: big}, spec: {from:"
+            + " Aggregate/pg-totals, while: row.sum > 0}}",
+        "apply --wait");
+    String views =
+        """
+        --- {apiVersion: byssus/v1, kind: View, metadata: {name: copy}, spec: {from: View/pg}}
+        --- {apiVersion: byssus/v1, kind: View, metadata: {name: sorted}, spec: {from: View/reader,
+          joins: [{name: same, many: View/reader, by: _sort_key, references: _sort_key}]}}
+        --- {apiVersion: byssus/v1, kind: View, metadata: {name: whole}, spec: {from: pg,
+          table: public.orders, joins: [{name: view, one: View/pg, by: id},
+          {name: big, one: Segment/big, by: id}, {name: marks, many: public.marks, by: order_id,
+           limit: 1, joins: [{name: person, one: public.people, by: judge}]}]}}
+        """;
+    List<Trial> trials =
+        List.of(
+            trial(views, "copy", keys),
+            trial(views, "whole", keys),
+            trial(views, "sorted", List.of()));
+    command(0, views, "apply --wait");
+    trials.forEach(this::requireServed);
+    assertTrue(trials.get(1).toString().contains("since"), trials::toString);
   }
 
   private Trial trial(String yaml, String name, List<Key> keys) {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.common.collect.Iterables;
 import io.byssus.changes.columns.Connector;
 import io.byssus.changes.columns.Options;
+import io.byssus.changes.database.ColumnNotice;
 import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.TableReader;
 import io.byssus.tables.TableName;
@@ -22,6 +23,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.BiConsumer;
@@ -54,6 +56,7 @@ final class ServerTextReader implements TableReader {
   private final List<KeyCondition.Part> keyParts = new ArrayList<>();
   private final List<ServerTextColumn> columns = new ArrayList<>();
   private final Map<String, KeyCondition.Part> visible = new HashMap<>();
+  private final List<String> declared = new ArrayList<>();
   private Connection connection;
   private boolean mysql;
   private String table;
@@ -72,6 +75,7 @@ final class ServerTextReader implements TableReader {
     keyParts.clear();
     columns.clear();
     visible.clear();
+    declared.clear();
     try (Statement statement = connection().createStatement()) {
       // In a table without a primary key, PRI marks the unique key that the server uses instead.
       Map<String, ServerTextColumn> primary = new HashMap<>();
@@ -79,6 +83,7 @@ final class ServerTextReader implements TableReader {
         while (rows.next()) {
           String field = rows.getString("Field");
           String type = rows.getString("Type");
+          declared.add(field);
           if (rows.getString("Key").equals("PRI")) {
             primary.put(field, new ServerTextColumn(field, type, false));
           }
@@ -137,6 +142,11 @@ final class ServerTextReader implements TableReader {
   @Override
   public List<String> keyNames() {
     return key.stream().map(ServerTextColumn::name).toList();
+  }
+
+  @Override
+  public Optional<ColumnNotice.Columns> declaredColumns() {
+    return Optional.of(new ColumnNotice.Columns("", List.copyOf(declared)));
   }
 
   @Override

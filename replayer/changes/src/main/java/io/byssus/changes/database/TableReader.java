@@ -4,6 +4,7 @@ import io.byssus.tables.TableName;
 import io.byssus.tables.flow.RowQuery;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -22,6 +23,11 @@ public interface TableReader extends AutoCloseable {
 
   /** The names of the key columns. */
   List<String> keyNames();
+
+  /** All columns, as {@link #open} has found them; empty unless they are declared. */
+  default Optional<ColumnNotice.Columns> declaredColumns() {
+    return Optional.empty();
+  }
 
   /**
    * Reads up to {@code limit} rows in key order, after {@code last} or, if empty, from the start.

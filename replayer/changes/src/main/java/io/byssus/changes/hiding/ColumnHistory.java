@@ -31,6 +31,10 @@ import org.apache.kafka.connect.errors.ConnectException;
  */
 record ColumnHistory(
     List<String> selected, Map<String, String> origins, Set<String> exposed, List<Table> tables) {
+  static final String UNREPORTED =
+      "capture has not read its latest definition, whose columns may contain hidden values; try"
+          + " again when capture has caught up";
+
   private static final String FIELD = "history";
   private static final ObjectMapper JSON =
       new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
@@ -167,6 +171,19 @@ record ColumnHistory(
     Table asGone() {
       return new Table(name, columns, hidden, doubts, true);
     }
+  }
+
+  /**
+   * Whether the stream has reported these columns, in this order. If a table has no id, only the
+   * log shows where the values of other columns came from.
+   *
+   * @param reported null if the stream has not reported the table
+   */
+  static boolean explains(Table reported, Columns current) {
+    List<String> names = current.names();
+    return reported != null
+        && !reported.gone()
+        && reported.present().stream().filter(names::contains).toList().equals(names);
   }
 
   /** Whether 'tables' had the table without a wildcard. */

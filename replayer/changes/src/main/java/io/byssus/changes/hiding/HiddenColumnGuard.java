@@ -355,6 +355,15 @@ public final class HiddenColumnGuard {
         .flatMap(table -> table.obstacle(selection.names(name)));
   }
 
+  /** As {@link #obstacle(TableName)}, for columns that the stream may not have reported yet. */
+  public Optional<String> obstacle(TableName name, Columns current) {
+    if (current.id().isEmpty() && !ColumnHistory.explains(tables.get(name), lower(current))) {
+      return Optional.of(ColumnHistory.UNREPORTED);
+    }
+    define(name, current, false);
+    return obstacle(name);
+  }
+
   /** The withheld tables, with the reasons. */
   public Map<TableName, String> withheld() {
     return withheld(tables.keySet());

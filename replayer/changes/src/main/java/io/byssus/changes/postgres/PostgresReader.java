@@ -1,6 +1,7 @@
 package io.byssus.changes.postgres;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.byssus.changes.database.ColumnNotice;
 import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.RowJson;
 import io.byssus.changes.database.TableReader;
@@ -17,6 +18,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.BiConsumer;
@@ -90,6 +92,11 @@ final class PostgresReader implements TableReader {
   @Override
   public List<String> keyNames() {
     return table.key().stream().map(key -> key.name()).toList();
+  }
+
+  @Override
+  public Optional<ColumnNotice.Columns> declaredColumns() {
+    return Optional.of(table.numbered());
   }
 
   private int keyColumns() {

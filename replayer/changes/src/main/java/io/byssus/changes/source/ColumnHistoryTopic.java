@@ -18,8 +18,8 @@ import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.source.SourceRecord;
 
 /**
- * Passes the history of hidden columns to the next generation, which cannot read the Kafka Connect
- * offsets of another connector. Not thread-safe.
+ * Passes the history of hidden columns to trials and to the next generation, which cannot read the
+ * connector's Kafka Connect offsets. Not thread-safe.
  */
 final class ColumnHistoryTopic {
   private static final byte[] KEY = "history".getBytes(UTF_8);
@@ -47,6 +47,15 @@ final class ColumnHistoryTopic {
     Schema bytes = Schema.OPTIONAL_BYTES_SCHEMA;
     return new SourceRecord(
         partition, offset, names.columns(), 0, bytes, KEY, bytes, JsonValues.write(offset));
+  }
+
+  /** Returns the history of this generation; empty until it has started. */
+  Optional<Map<String, ?>> read() {
+    try (Topics topics = topics()) {
+      return topics.names().contains(names.columns())
+          ? lastValue(names.columns()).map(JsonValues::readObject)
+          : Optional.empty();
+    }
   }
 
   /** Returns the history of the latest earlier generation that has one. */

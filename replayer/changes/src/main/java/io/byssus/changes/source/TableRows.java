@@ -2,14 +2,17 @@ package io.byssus.changes.source;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.byssus.changes.database.Database;
 import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.TableReader;
+import io.byssus.changes.hiding.HiddenColumnGuard;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableName;
+import io.byssus.tables.TableSelection;
 import io.byssus.tables.flow.RowLookup;
 import io.byssus.tables.flow.RowQuery;
 import java.io.IOException;
@@ -37,10 +40,12 @@ public final class TableRows implements SourceRows, RowLookup {
   public record Row(RowKey key, ByteString json) {}
 
   private final TableReader reader;
+  private final Optional<HiddenColumnGuard> guard;
   private TableName queried;
 
-  private TableRows(TableReader reader) {
+  private TableRows(TableReader reader, Optional<HiddenColumnGuard> guard) {
     this.reader = reader;
+    this.guard = guard;
   }
 
   /**
@@ -57,16 +62,47 @@ public final class TableRows implements SourceRows, RowLookup {
     // It writes no topic, so that the generation makes no difference.
     Map<String, String> config =
         ChangeSourceConfig.of(ChangeTopics.of(cluster, source, 0), spec, kafka, secrets);
-    return new TableRows(ChangeSourceConfig.database(config).reader());
+    return new TableRows(ChangeSourceConfig.database(config).reader(), Optional.empty());
   }
 
   /** The rows of a change source with any origin, including a namespace of this cluster. */
   public static TableRows of(String source, ChangeSourceSpec spec, ReplayerContext context) {
+    return new TableRows(database(source, spec, context).reader(), Optional.empty());
+  }
+
+  /**
+   * The rows for a trial. It refuses the tables that a generation withholds, or may withhold once
+   * it has read the rest of the log.
+   *
+   * @throws IllegalStateException if the generation hides columns, and has not started
+   */
+  public static RowLookup lookup(
+      String source, int generation, ChangeSourceSpec spec, ReplayerContext context) {
+    Database database = database(source, spec, context);
+    Optional<TableSelection> hiding =
+        database.selection().filter(all -> !all.masked().isEmpty() || !all.leftOut().isEmpty());
+    if (hiding.isEmpty()) {
+      return new TableRows(database.reader(), Optional.empty());
+    }
+    ChangeTopics names = ChangeTopics.of(context.clusterName(), source, generation);
+    Map<String, ?> history =
+        new ColumnHistoryTopic(context.kafka(), Map.of(), names)
+            .read()
+            .orElseThrow(
+                () ->
+                    new IllegalStateException(
+                        ("ChangeSource %s hides columns, so its rows are read only after capture"
+                                + " has started; see 'byssus describe'")
+                            .formatted(source)));
+    return new TableRows(
+        database.reader(), Optional.of(new HiddenColumnGuard(hiding.get(), history)));
+  }
+
+  private static Database database(String source, ChangeSourceSpec spec, ReplayerContext context) {
     ChangeTopics names = ChangeTopics.of(context.clusterName(), source, 0);
     Map<String, String> config =
         ChangeSourceConfig.of(names, spec, context.kafka(), context.secrets());
-    return new TableRows(
-        ChangeSourceConfig.driver(spec).database(config, context.client()).reader());
+    return ChangeSourceConfig.driver(spec).database(config, context.client());
   }
 
   /**
@@ -115,10 +151,10 @@ public final class TableRows implements SourceRows, RowLookup {
     BiConsumer<List<String>, byte[]> found =
         (key, json) -> rows.accept(RowKey.of(key), UnsafeByteOperations.unsafeWrap(json));
     try {
-      if (!table.equals(queried) && !reader.open(table)) {
-        throw new IOException(table + " cannot be captured; 'byssus describe' shows why");
+      if (!table.equals(queried)) {
+        openUnlessWithheld(table);
+        queried = table;
       }
-      queried = table;
       if (query.columns().isEmpty()) {
         reader.after(List.of(), query.limit(), found);
       } else if (query.columns().equals(keyNames())) {
@@ -132,6 +168,17 @@ public final class TableRows implements SourceRows, RowLookup {
           "failed to read %s by %s; check the database, and that these columns have an index: %s"
               .formatted(table, query.columns(), e.getMessage()),
           e);
+    }
+  }
+
+  private void openUnlessWithheld(TableName table) throws DatabaseException, IOException {
+    if (!reader.open(table)) {
+      throw new IOException(table + " cannot be captured; 'byssus describe' shows why");
+    }
+    Optional<String> obstacle =
+        guard.flatMap(rules -> rules.obstacle(table, reader.declaredColumns().orElseThrow()));
+    if (obstacle.isPresent()) {
+      throw new IOException(table + " cannot be read: " + obstacle.get());
     }
   }
 

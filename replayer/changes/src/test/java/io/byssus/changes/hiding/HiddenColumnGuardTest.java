@@ -42,6 +42,34 @@ class HiddenColumnGuardTest {
     assertWithheld(withheld, guard);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          users:id,name,email   | users:id,Name,email        | false
+          users:id,name,email   | users:id,email             | false
+          users:id,name,email   | users:id,name,e            | true
+          users:id,name,email   | users:id,name              | true
+          users:id,name,email   | users:id,email,name        | true
+          users:id,name,email   | report:id,alias            | true
+          users#1:id,name,email | users#1:id,name,email,city | false
+          users#1:id,name,email | report#2:id,total          | false
+          users#1:id,name,email | users#1:id,name,e          | true
+          users#1:id,name,email | users#1:id,email,name      | true
+          users#1:id,name,email | people#1:id,a,b            | true
+          users#1:id,name,email | copy#2:id,name,email       | true
+          """)
+  void aReaderThatIsAheadOfTheStreamGetsNoHiddenValues(
+      String reported, String current, boolean refused) {
+    var capture = new HiddenColumnGuard(SELECTION, null);
+    capture.start(tables(reported), false, Set.of());
+    var reader = new HiddenColumnGuard(SELECTION, capture.save().orElseThrow());
+    tables(current)
+        .forEach(
+            (name, columns) -> assertEquals(refused, reader.obstacle(name, columns).isPresent()));
+  }
+
   @Test
   void aTableThatAnEarlierReleaseCapturedStaysCaptured() {
     var guard = new HiddenColumnGuard(SELECTION, null);

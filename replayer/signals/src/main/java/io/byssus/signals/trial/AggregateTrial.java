@@ -82,7 +82,7 @@ public final class AggregateTrial {
     var trial =
         new AggregateTrial(
             spec, SpecTypes.derive(spec, agreement.current(List.of(table))), context);
-    try (var rows = new TrialRows(databases, context)) {
+    try (var rows = new TrialRows(task.generation().inputs(), databases, context)) {
       Optional<String> key = task.keys().stream().map(TrialKey::getPartitionKey).findFirst();
       if (key.isEmpty()) {
         key = trial.compute(rows.read(table, RowQuery.first(100))).keySet().stream().findFirst();

@@ -37,7 +37,7 @@ public interface TableFamily extends Family {
 
   /** Reads the current rows of a change source; empty unless this family captures them. */
   default Optional<RowLookup> lookup(
-      String source, ChangeSourceSpec spec, ReplayerContext context) {
+      String source, int generation, ChangeSourceSpec spec, ReplayerContext context) {
     return Optional.empty();
   }
 }

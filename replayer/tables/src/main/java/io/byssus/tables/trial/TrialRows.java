@@ -1,24 +1,21 @@
 package io.byssus.tables.trial;
 
 import com.google.protobuf.ByteString;
-import io.byssus.client.definitions.PartDescription;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.Families;
 import io.byssus.definitions.family.ReplayerContext;
-import io.byssus.definitions.yaml.Definitions;
+import io.byssus.definitions.yaml.DefinitionKinds;
 import io.byssus.expressions.JsonValues;
 import io.byssus.expressions.ValueType;
 import io.byssus.model.ByssusException;
-import io.byssus.proto.definitions.v1.PartStatus.Reason;
-import io.byssus.proto.definitions.v1.PartStatus.Role;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.SourceDatabases;
 import io.byssus.tables.TableInput;
-import io.byssus.tables.TableName;
 import io.byssus.tables.flow.RowLookup;
 import io.byssus.tables.flow.RowQuery;
 import io.byssus.tables.flow.TableFamily;
+import io.byssus.tables.namespace.NamespaceOrigin;
 import io.byssus.tables.types.Values;
 import io.grpc.Context;
 import java.io.IOException;
@@ -26,7 +23,6 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -49,16 +45,19 @@ public final class TrialRows implements AutoCloseable {
   /** The rows that are searched if a source cannot select by a column. */
   private static final int MAX_SEARCHED = 5_000;
 
+  private final Map<DefinitionName, Integer> inputs;
   private final SourceDatabases databases;
   private final ReplayerContext context;
   private final Map<DefinitionName, RowLookup> sources = new HashMap<>();
   private final Map<TableInput, Map<RowKey, ByteString>> searched = new HashMap<>();
-  private final Set<TableInput> permitted = new HashSet<>();
   private final List<String> warnings = new ArrayList<>();
   private long rows;
   private long bytes;
 
-  public TrialRows(SourceDatabases databases, ReplayerContext context) {
+  /** Reads the tables of these generations. */
+  public TrialRows(
+      Map<DefinitionName, Integer> inputs, SourceDatabases databases, ReplayerContext context) {
+    this.inputs = inputs;
     this.databases = databases;
     this.context = context;
   }
@@ -90,14 +89,24 @@ public final class TrialRows implements AutoCloseable {
         query.values().stream().map(TrialRows::loose).collect(Collectors.toSet());
     Map<RowKey, ByteString> found = new LinkedHashMap<>(searched.get(table));
     found
-        .values()
+        .entrySet()
         .removeIf(
             row ->
-                texts(row, query.columns(), ValueType.Row.UNTYPED)
+                fields(row.getValue())
+                    .map(fields -> table.isDerived() ? withKey(fields, row.getKey()) : fields)
+                    .flatMap(fields -> texts(fields, query.columns(), ValueType.Row.UNTYPED))
                     .map(TrialRows::loose)
                     .filter(wanted::contains)
                     .isEmpty());
     return found;
+  }
+
+  /** A stored result lacks the key columns that its readers add. */
+  private static Map<String, Object> withKey(Map<String, Object> fields, RowKey key) {
+    Map<String, Object> all = new HashMap<>(fields);
+    all.put(NamespaceOrigin.PARTITION_KEY, RowKey.firstColumn(key.partitionKey()));
+    all.put(NamespaceOrigin.SORT_KEY, key.sortKey());
+    return all;
   }
 
   /** Makes equal numbers equal texts. The caller compares the values exactly afterwards. */
@@ -110,58 +119,18 @@ public final class TrialRows implements AutoCloseable {
     if (Context.current().isCancelled()) {
       throw new IOException("the caller has stopped waiting");
     }
-    if (!table.isDerived() && permitted.add(table)) {
-      requireNotWithheld(table);
-    }
     Map<RowKey, ByteString> found = new LinkedHashMap<>();
     boolean selects =
         sources
             .computeIfAbsent(table.from(), name -> open(table))
             .read(
-                table.isDerived()
-                    ? TableName.parse("namespace." + table.table().table())
-                    : table.table(),
+                table.table(),
                 query,
                 (key, row) -> {
                   charge(table, row);
-                  // The namespace's reader has escaped a key that was escaped already.
-                  found.put(
-                      table.isDerived()
-                          ? new RowKey(RowKey.firstColumn(key.partitionKey()), key.sortKey())
-                          : key,
-                      row);
+                  found.put(key, row);
                 });
     return Optional.of(found).filter(any -> selects);
-  }
-
-  /** Only a running capture notices that a column has received the values of a hidden one. */
-  private void requireNotWithheld(TableInput table) throws IOException {
-    ChangeSourceSpec spec = databases.specs().apply(table.from().name());
-    if (spec.masked().isEmpty() && spec.leftOut().isEmpty()) {
-      return;
-    }
-    List<PartDescription> parts =
-        context
-            .client()
-            .definitions()
-            .get(table.from().kind(), table.from().name())
-            .current()
-            .stream()
-            .flatMap(generation -> generation.parts().stream())
-            .toList();
-    for (PartDescription part : parts) {
-      if (part.part().equals(table.table().toString())
-          && part.reason().equals(Reason.TABLE_WITHHELD.name())) {
-        throw new IOException(table + " is withheld: " + part.error());
-      }
-    }
-    if (parts.stream()
-        .noneMatch(part -> part.role().equals(Role.CAPTURE.name()) && part.running())) {
-      throw new IOException(
-          table.from()
-              + " hides columns, so its rows are read only while it captures; see 'byssus"
-              + " describe'");
-    }
   }
 
   private void charge(TableInput table, ByteString row) {
@@ -182,16 +151,15 @@ public final class TrialRows implements AutoCloseable {
 
   private RowLookup open(TableInput table) {
     String name = table.from().name();
-    ChangeSourceSpec spec =
-        table.isDerived()
-            ? Definitions.readStored(
-                "{apiVersion: byssus/v1, kind: ChangeSource, metadata: {name: %s}, spec: {namespace: %s}}"
-                    .formatted(name, table.table().table()),
-                ChangeSourceSpec.KIND)
-            : databases.specs().apply(name);
+    if (table.isDerived()) {
+      String namespace = DefinitionKinds.byName().get(table.from().kind()).tableNamespace(name);
+      return new ResultLookup(table, context.client().namespace(namespace));
+    }
+    ChangeSourceSpec spec = databases.specs().apply(name);
+    int generation = inputs.get(table.from());
     return Families.load().stream()
         .filter(TableFamily.class::isInstance)
-        .flatMap(family -> ((TableFamily) family).lookup(name, spec, context).stream())
+        .flatMap(family -> ((TableFamily) family).lookup(name, generation, spec, context).stream())
         .findFirst()
         .orElseThrow();
   }
@@ -199,13 +167,11 @@ public final class TrialRows implements AutoCloseable {
   /** The values of a row's columns for {@link RowQuery#values}; empty if one is null. */
   public static Optional<List<String>> texts(
       ByteString row, List<String> columns, ValueType.Row type) {
-    Map<String, Object> fields;
-    try {
-      fields = JsonValues.readExact(row.toByteArray());
-    } catch (IllegalArgumentException tooDeep) {
-      // Definitions treat such a row as one without columns.
-      return Optional.empty();
-    }
+    return fields(row).flatMap(fields -> texts(fields, columns, type));
+  }
+
+  private static Optional<List<String>> texts(
+      Map<String, Object> fields, List<String> columns, ValueType.Row type) {
     List<String> texts = new ArrayList<>();
     for (String column : columns) {
       Object value = fields.get(column);
@@ -220,6 +186,15 @@ public final class TrialRows implements AutoCloseable {
       }
     }
     return Optional.of(texts);
+  }
+
+  private static Optional<Map<String, Object>> fields(ByteString row) {
+    try {
+      return Optional.of(JsonValues.readExact(row.toByteArray()));
+    } catch (IllegalArgumentException tooDeep) {
+      // Definitions treat such a row as one without columns.
+      return Optional.empty();
+    }
   }
 
   /** Why rows may be missing. */

@@ -46,7 +46,8 @@ public final class IndexSearch {
   /**
    * Creates a search of the store.
    *
-   * @param filters runs queries that have a filter or read lists, which would delay a network thread
+   * @param filters runs queries that have a filter or read lists, which would delay a network
+   *     thread
    */
   public IndexSearch(StoreReads reads, Executor filters) {
     this.reads = reads;
@@ -67,7 +68,9 @@ public final class IndexSearch {
       filters.execute(step);
     } catch (RejectedExecutionException e) {
       throw new ByssusException(
-          ErrorCode.OVERLOADED, "too many queries with a filter or over a list are pending; try again", e);
+          ErrorCode.OVERLOADED,
+          "too many queries with a filter or over a list are pending; try again",
+          e);
     }
   }
 

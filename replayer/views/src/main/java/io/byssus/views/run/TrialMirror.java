@@ -1,5 +1,6 @@
 package io.byssus.views.run;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.byssus.expressions.ValueType;
@@ -9,6 +10,7 @@ import io.byssus.tables.TableInput;
 import io.byssus.tables.TableRecord;
 import io.byssus.tables.flow.RowQuery;
 import io.byssus.tables.trial.TrialRows;
+import io.byssus.tables.types.Values;
 import io.byssus.views.pipeline.JoinKey;
 import io.byssus.views.pipeline.RowId;
 import io.byssus.views.pipeline.RowIndexer;
@@ -27,6 +29,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Mirrors in memory the rows that some documents need. It follows the joins in the sources only to
@@ -94,18 +98,55 @@ final class TrialMirror {
       List<List<String>> values =
           rows.stream()
               .flatMap(row -> TrialRows.texts(row, upper, type(above)).stream())
+              .flatMap(texts -> Stream.of(texts, asValuesOf(join.table(), lower, texts)))
               .distinct()
               .toList();
       List<String> order = sourceOrder(join);
-      int limit = order.isEmpty() ? TrialRows.MAX_ROWS + 1 : join.limit() + TIES;
       Map<RowKey, ByteString> found = new LinkedHashMap<>();
       for (List<List<String>> some :
           Lists.partition(values, order.isEmpty() ? VALUES_PER_QUERY : 1)) {
-        found.putAll(
-            read(join.table(), new RowQuery(lower, some, order, join.descending(), limit)));
+        found.putAll(related(join, lower, some, order));
       }
       join(join.table(), found.values(), join.joins(), keys);
     }
+  }
+
+  /** Writes numbers as the columns do, because a database may not accept 7.00 for an integer. */
+  private List<String> asValuesOf(ViewTable table, List<String> columns, List<String> texts) {
+    return IntStream.range(0, texts.size())
+        .mapToObj(i -> Values.key(texts.get(i), type(table).field(columns.get(i))))
+        .toList();
+  }
+
+  /** Reads at least those rows with some values that a join keeps. */
+  private Map<RowKey, ByteString> related(
+      ViewJoin join, List<String> columns, List<List<String>> values, List<String> order)
+      throws IOException {
+    if (!order.isEmpty()) {
+      var query = new RowQuery(columns, values, order, join.descending(), join.limit() + TIES);
+      Map<RowKey, ByteString> first = read(join.table(), query);
+      if (first.size() != query.limit() || !mayLackTies(join, order, first.values())) {
+        return first;
+      }
+    }
+    return read(
+        join.table(), new RowQuery(columns, values, List.of(), false, TrialRows.MAX_ROWS + 1));
+  }
+
+  /** Whether the database has chosen among rows that tie at the list's limit, in its own order. */
+  private boolean mayLackTies(ViewJoin join, List<String> order, Collection<ByteString> rows) {
+    List<String> exact =
+        order.stream().takeWhile(column -> hasSameOrder(join.table(), column)).toList();
+    ValueType.Row type = type(join.table());
+    return exact.size() < order.size()
+        && TrialRows.texts(Iterables.get(rows, join.limit() - 1), exact, type)
+            .equals(TrialRows.texts(Iterables.getLast(rows), exact, type));
+  }
+
+  /** Whether a database orders a column as a view does. */
+  private boolean hasSameOrder(ViewTable table, String column) {
+    ValueType.Kind kind = type(table).field(column).kind();
+    return kind.isNumber() || kind.isTime();
   }
 
   /** The order by which a database can apply a list's limit; empty if all rows must be read. */
@@ -120,8 +161,7 @@ final class TrialMirror {
         || join.table().isDerived()) {
       return List.of();
     }
-    ValueType.Kind kind = type(join.table()).field(order.get(0)).kind();
-    return kind.isNumber() || kind.isTime() ? order : List.of();
+    return hasSameOrder(join.table(), order.get(0)) ? order : List.of();
   }
 
   private List<String> primaryKey(ViewTable table) {

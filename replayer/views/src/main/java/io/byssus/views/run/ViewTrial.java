@@ -68,7 +68,7 @@ public final class ViewTrial {
     var plan = new ViewPlan(spec, layout);
     var function =
         spec.function().map(name -> context.classes().create(DocumentFunction.class, name));
-    try (var rows = new TrialRows(databases, context);
+    try (var rows = new TrialRows(task.generation().inputs(), databases, context);
         var weights = new SourceWeights(databases)) {
       var mirror = new TrialMirror(catalog, plan, rows, new RowWeigher(plan, weights::of));
       var trial = new ViewTrial(plan, mirror, new DocumentTemplate(spec, function, layout));
