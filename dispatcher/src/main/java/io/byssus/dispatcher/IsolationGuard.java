@@ -24,7 +24,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Detects that this dispatcher is cut off from the cluster, and then refuses calls so that clients
- * use another dispatcher. Decision 0061 explains the conditions.
+ * use another dispatcher. Decision 0067 explains the conditions.
  */
 final class IsolationGuard implements ServerInterceptor {
   private static final long MAX_REPLICA_AGE_MILLIS = 5_000;

@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 /**
  * Maps the shards of a backup to those of the cluster that restores it. Shard {@code i} becomes the
  * {@code factor} shards from {@code i * factor}, because the shard hash is monotone. Each of them
- * gets a whole copy of the snapshot; see decision 0081.
+ * gets a whole copy of the snapshot; see decision 0064.
  *
  * @param target the new cluster's folder
  * @param factor 1 if the number of shards does not change

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * one event, and a client that resumes gets no change twice.
  *
  * <p>Every event has both data and an id: some clients ignore the id of an event without data, and
- * others discard their cursor after an event without an id. See decision 0099.
+ * others discard their cursor after an event without an id. See decision 0083.
  */
 final class EventStream implements HttpCall.Translation {
   private static final String CONTENT_TYPE = "text/event-stream";

@@ -58,7 +58,7 @@ final class WriteAnswers {
         failure);
   }
 
-  /** The shard may have taken the write for an earlier one; see decision 0081. */
+  /** The shard may have taken the write for an earlier one; see decision 0064. */
   static ByssusException collided() {
     return new ByssusException(
         ErrorCode.INDETERMINATE,

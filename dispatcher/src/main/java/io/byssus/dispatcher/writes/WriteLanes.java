@@ -67,7 +67,7 @@ final class WriteLanes {
 
   /**
    * Whether stamps may be numbered for the shards before a split; call it after {@link #lane}. See
-   * decision 0081.
+   * decision 0064.
    */
   boolean mayCollide(int stampedShards) {
     return stampedShards != shardCount && image.cluster().orElseThrow().getSplitIncarnation() > 0;

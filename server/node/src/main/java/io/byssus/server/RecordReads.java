@@ -116,7 +116,7 @@ final class RecordReads {
   /**
    * The outcomes of the first writes, as many as fit into a message; each holds up to 1,000 sums.
    *
-   * @param split whether a writer may have reused sequences; see decision 0081
+   * @param split whether a writer may have reused sequences; see decision 0064
    */
   static AwaitAppliedResponse outcomes(Shard shard, AwaitAppliedRequest request, boolean split) {
     AwaitAppliedResponse.Builder answer =

@@ -21,7 +21,7 @@ import org.rocksdb.Options;
  *
  * <p>The rescue <em>discards</em> such a namespace: it deletes the records and leaves a mark, under
  * which the applier stores no further ones. The drop removes the mark, and the shard then equals
- * the other replicas. See {@code ops/decisions/0109-reclaiming-space.md}.
+ * the other replicas. See {@code ops/decisions/0108-disk-space.md}.
  */
 public final class ShardRescue {
   private final Path directory;

@@ -5,7 +5,7 @@ import org.rocksdb.Options;
 /**
  * Scales RocksDB's files and levels down to a small disk. With the defaults, one compaction can
  * need more than all free space, and a deleted namespace shares its files with live ones, so that
- * it cannot be removed from a full disk. See {@code ops/decisions/0109-reclaiming-space.md}.
+ * it cannot be removed from a full disk. See {@code ops/decisions/0108-disk-space.md}.
  */
 final class SmallDiskOptions {
   /** A compaction of two dozen files then fits into the tenth of the disk that stays free. */

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Starts a member again, inside its process, after a write to its disk has failed. The new instance
- * has only what is on disk, as after a crash. See {@code ops/decisions/0111-failed-disks.md}.
+ * has only what is on disk, as after a crash. See {@code ops/decisions/0110-damaged-files.md}.
  *
  * <p>One object serves all instances of a member, so that the pause between them can grow.
  */

@@ -27,8 +27,8 @@ import org.junit.jupiter.api.Test;
  * application, in the order of each row's changes, whatever {@link Action} happens meanwhile.
  *
  * <p>Each seed runs once on each database. Runs mostly wait, so several run side by side on one
- * cluster. A run that finds a problem does not stop the others. See {@code ops/docs/testing.md} for
- * the options.
+ * cluster. A run that finds a problem does not stop the others. See {@code
+ * ops/docs/internals/testing.md} for the options.
  */
 final class EveryChangeTest {
   private static final Duration CALL_TIMEOUT = Duration.ofMinutes(2);

@@ -27,7 +27,7 @@ public record MarkdownFile(
   private static final Pattern LINK = Pattern.compile("]\\(([^)\\s]+)\\)");
 
   /**
-   * A fenced code block. ops/docs/testing.md describes languages, titles and markers.
+   * A fenced code block. ops/docs/internals/testing.md describes languages, titles and markers.
    *
    * @param place the file and line, for messages
    * @param title the name of the file that the reader saves it as

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The request first waits until the stream has passed the end of the database's log. The list of
  * tables is then current, and the log was readable. If the stream cannot get there, the task may
- * abandon the position instead; see decision 0093. Not thread-safe.
+ * abandon the position instead; see decision 0055. Not thread-safe.
  */
 final class SourceSnapshots {
   private static final Logger log = LoggerFactory.getLogger(SourceSnapshots.class);

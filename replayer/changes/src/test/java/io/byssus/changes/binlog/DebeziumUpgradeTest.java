@@ -44,7 +44,7 @@ class DebeziumUpgradeTest {
             + " MariaDbConnectionConfiguration MariaDbConnectorTask MariaDbDatabaseSchema"
             + " MariaDbFieldReader MariaDbValueConverters TemporalPrecisionMode",
         String.join(" ", absent),
-        "compare BinlogTask with the new MariaDbConnectorTask; see decision 0027");
+        "compare BinlogTask with the new MariaDbConnectorTask; see decision 0034");
   }
 
   /** Debezium ignores unknown settings, so a renamed one could reveal a hidden column. */

@@ -15,7 +15,7 @@ import org.apache.kafka.streams.state.internals.CachedStateStore;
 /**
  * Lets a processor write to its stores and topics just before each commit, within the transaction.
  * Kafka Streams offers that only to caches, so this is a cached store without data. See decision
- * 0082.
+ * 0078.
  */
 public final class CommitHook implements StateStore, CachedStateStore<Void, Void> {
   private final String name;

@@ -19,7 +19,7 @@ import org.apache.kafka.common.TopicPartition;
  * <p>Kafka does not report the age of deleted records, so a generation records these offsets while
  * it can still see the records. They are stored in its {@link OffsetBackup}, as the offsets of a
  * group that has no members. Every stored offset stays true, so replayers may overwrite each
- * other's: a lower or missing one only withholds a rebuild. See decision 0069. For one thread.
+ * other's: a lower or missing one only withholds a rebuild. See decision 0065. For one thread.
  */
 final class NeededOffsets {
   private final Topics topics;

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A table as a source of events. See decision 0074.
+ * A table as a source of events. See decision 0068.
  *
  * @param changes the kinds of change that are events; empty unless the mode is {@link Mode#CHANGES}
  * @param condition a segment's {@code while}, in CEL over {@link #ROW_VARIABLES}; {@code true} in

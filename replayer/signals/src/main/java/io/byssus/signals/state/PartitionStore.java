@@ -20,7 +20,7 @@ import org.apache.kafka.streams.state.KeyValueStore;
 /**
  * Buffers the writes to one partition's store until {@link #flush}, so that an entry is written
  * once for each commit, and caches the entries that are read. It must be discarded if the
- * transaction aborts. See decision 0082. Not thread-safe.
+ * transaction aborts. See decision 0078. Not thread-safe.
  */
 public final class PartitionStore implements SortedStore {
   private static final int ENTRY_BYTES = 160;
