@@ -56,7 +56,7 @@ record ExampleRunner(
     }
     switch (block.language()) {
       case "sh" -> succeed(text);
-      case "sql" -> succeed(ShellText.command(List.of(sqlClient.toString(), "-e", text)));
+      case "sql" -> runSql(text);
       case "yaml" -> {
         Files.writeString(directory.resolve("example.yaml"), text);
         succeed("byssus apply -f example.yaml --wait 2m");
@@ -78,8 +78,18 @@ record ExampleRunner(
     }
   }
 
+  /** The README's reader starts the tutorial on a new cluster, but the test keeps its one. */
+  void undoReadme() throws IOException {
+    succeed("byssus delete Aggregate totals");
+    runSql("UPDATE shop.items SET price = 4.50 WHERE product_id = 1");
+  }
+
   void deleteDefinitions() throws IOException {
     succeed("byssus get -o yaml | byssus delete -f -");
+  }
+
+  private void runSql(String statements) throws IOException {
+    succeed(ShellText.command(List.of(sqlClient.toString(), "-e", statements)));
   }
 
   private void succeed(String script) throws IOException {

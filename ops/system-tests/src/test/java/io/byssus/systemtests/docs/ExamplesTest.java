@@ -95,6 +95,9 @@ final class ExamplesTest {
       MarkdownFile.read(root.resolve(page)).blocks().stream()
           .filter(block -> !block.isExempt() && ExampleRunner.canRun(block))
           .forEach(block -> tests.add(dynamicTest(block.place(), () -> run(runner, block))));
+      if (page.equals("README.md")) {
+        tests.add(dynamicTest("after " + page, runner::undoReadme));
+      }
       if (page.equals(CLEAN_UP_AFTER)) {
         tests.add(dynamicTest("after " + page, runner::deleteDefinitions));
       }

@@ -54,6 +54,21 @@ final class MarkdownTest {
   }
 
   @Test
+  void everyPageOfTheManualIsInItsIndex() throws IOException {
+    Path manual = tree.root().resolve("ops/docs");
+    Path index = manual.resolve("README.md");
+    Set<Path> listed =
+        MarkdownFile.read(index).links().stream().map(manual::resolve).collect(Collectors.toSet());
+    assertEquals(
+        List.of(),
+        readFolder(manual).stream()
+            .map(MarkdownFile::path)
+            .filter(page -> !page.equals(index) && !listed.contains(page))
+            .toList(),
+        "add these pages to ops/docs/README.md");
+  }
+
+  @Test
   void everyPageThatTheCodeNamesExists() {
     List<String> missing = new ArrayList<>();
     tree.modules().stream()
