@@ -7,6 +7,8 @@ import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.TableReader;
 import io.byssus.changes.hiding.HiddenColumnGuard;
 import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.model.ByssusException;
+import io.byssus.model.ErrorCode;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
@@ -178,7 +180,9 @@ public final class TableRows implements SourceRows, RowLookup {
     Optional<String> obstacle =
         guard.flatMap(rules -> rules.obstacle(table, reader.declaredColumns().orElseThrow()));
     if (obstacle.isPresent()) {
-      throw new IOException(table + " cannot be read: " + obstacle.get());
+      // Clients would repeat the call after an IOException, until their deadline.
+      throw new ByssusException(
+          ErrorCode.INVALID_REQUEST, table + " cannot be read: " + obstacle.get());
     }
   }
 
