@@ -42,8 +42,14 @@ final class OutcomeReader {
     return WriteOutcome.newBuilder().setKind(kind(window, stamp.getSequence())).build();
   }
 
-  /** Unlike a window, a kept outcome distinguishes two writes that have the same sequence. */
-  static boolean isKept(ShardStore store, WriterKeys keys, WriterStamp stamp) {
+  /**
+   * Unlike a window, a kept outcome distinguishes two writes that have the same sequence. An
+   * expired one does not count, because replicas delete it at different times.
+   */
+  static boolean isKept(ShardStore store, WriterKeys keys, WriterStamp stamp, long clockMillis) {
+    if (clockMillis > stamp.getAcceptUntilMs()) {
+      return false;
+    }
     byte[] kept = store.get(keys.outcome(WriterId.of(stamp), stamp.getSequence()));
     return kept != null && StoredOutcome.acceptUntilMillis(kept) == stamp.getAcceptUntilMs();
   }

@@ -319,7 +319,7 @@ public final class Shard implements AutoCloseable {
 
   /** Whether the {@link #outcome} was kept for exactly this stamp. */
   public boolean keepsOutcome(WriterStamp stamp) {
-    return uses.during(() -> OutcomeReader.isKept(store, writerKeys, stamp));
+    return uses.during(() -> OutcomeReader.isKept(store, writerKeys, stamp, clockMillis()));
   }
 
   /** How many undecodable records wait to be copied to the dead-letter topic. */

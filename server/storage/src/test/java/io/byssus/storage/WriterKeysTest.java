@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.byssus.proto.log.v1.LogRecord;
+import io.byssus.proto.log.v1.Operation;
+import io.byssus.proto.log.v1.Tick;
 import io.byssus.proto.log.v1.WriterStamp;
 import io.byssus.testkit.RandomRuns;
 import io.byssus.testkit.Seed;
@@ -34,6 +37,20 @@ class WriterKeysTest {
   @Tag("random")
   void aReplicaThatMigratesAndCrashesKeepsTheDigestAndOutcomesOfOneThatDoesNot() {
     RandomRuns.of("WriterKeysTest", 3, 200).run(this::check);
+  }
+
+  @Test
+  void anExpiredOutcomeIsAbsentWhetherOrNotItWasDeleted() {
+    LogBuilder log = LogBuilder.started();
+    WriterStamp stamp = LogBuilder.stamp(1, 1, 1, log.nowMillis() + 1_000);
+    log.write(stamp, true, "key", Operation.newBuilder().setPut(LogBuilder.bytes("value")).build());
+    try (Shard shard = open(directory)) {
+      shard.apply(log.entries());
+      assertTrue(shard.keepsOutcome(stamp));
+      log.tick(2_000).append(LogRecord.newBuilder().setTick(Tick.getDefaultInstance()));
+      shard.apply(log.from(shard.nextOffset()));
+      assertFalse(shard.keepsOutcome(stamp));
+    }
   }
 
   private void check(Seed seed) throws IOException {
