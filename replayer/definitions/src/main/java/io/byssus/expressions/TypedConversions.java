@@ -28,7 +28,7 @@ final class TypedConversions {
           CelFunctionBinding.from(
               TIME,
               Object.class,
-              value -> value instanceof String text ? TimeOrder.of(text).orElse(text) : value),
+              TypedConversions::asTimes),
           CelFunctionBinding.from(
               FLOAT,
               Object.class,
@@ -39,6 +39,13 @@ final class TypedConversions {
               value -> value instanceof Long whole ? BigDecimal.valueOf(whole) : value));
 
   private TypedConversions() {}
+
+  private static Object asTimes(Object value) {
+    if (value instanceof List<?> items) {
+      return items.stream().map(TypedConversions::asTimes).toList();
+    }
+    return value instanceof String text ? TimeOrder.of(text).orElse(text) : value;
+  }
 
   /**
    * Gives an integer the type of its alternative, as in {@code row.price == null ? 5 : row.price}.
@@ -62,10 +69,20 @@ final class TypedConversions {
 
   /** Whether a call compares a time with another, or with a literal that spells one. */
   static boolean comparesTimes(CelCall call, Function<CelExpr, ValueType> types) {
+    if (call.function().equals("@in")) {
+      return types.apply(call.args().get(0)).kind().isTime() && listsTimes(call.args().get(1), types);
+    }
     return COMPARISONS.contains(call.function())
         && call.args().stream().anyMatch(one -> types.apply(one).kind().isTime())
         && call.args().stream()
             .allMatch(one -> types.apply(one).kind().isTime() || spellsTime(one));
+  }
+
+  private static boolean listsTimes(CelExpr list, Function<CelExpr, ValueType> types) {
+    List<CelExpr> items = list.listOrDefault().elements();
+    return items.isEmpty()
+        ? types.apply(list) instanceof ValueType.ListOf typed && typed.item().kind().isTime()
+        : items.stream().allMatch(one -> types.apply(one).kind().isTime() || spellsTime(one));
   }
 
   /** A year such as '2026' would be read as milliseconds. */

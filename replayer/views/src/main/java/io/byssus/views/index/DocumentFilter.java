@@ -1,4 +1,6 @@
 package io.byssus.views.index;
+import java.util.TreeMap;
+import java.util.Optional;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -41,7 +43,7 @@ final class DocumentFilter {
           .weigher((Source source, Compiled compiled) -> source.text.length())
           .build();
 
-  private record Source(String text, ValueType documents, Set<String> times) {}
+  private record Source(String text, ValueType documents, ValueType params) {}
 
   private record Compiled(CelExpression condition, Set<String> parameters) {}
 
@@ -58,8 +60,7 @@ final class DocumentFilter {
     } catch (IllegalArgumentException e) {
       throw ByssusException.invalid(PARAMS, "must be a JSON object, but " + e.getMessage());
     }
-    Set<String> times = new TreeSet<>(parameters.keySet());
-    times.removeIf(name -> !text.contains(name) || !spellsTime(parameters.get(name)));
+    ValueType times = timesIn(parameters, text).orElse(ValueType.Row.UNTYPED);
     Compiled compiled =
         COMPILED
             .asMap()
@@ -73,21 +74,38 @@ final class DocumentFilter {
     condition = compiled.condition;
   }
 
-  /** Such a parameter compares with a time as a literal does. */
-  private static boolean spellsTime(Object value) {
-    return value instanceof String text
-        && !text.chars().allMatch(Character::isDigit)
-        && TimeOrder.of(text).isPresent();
+  /**
+   * The type of a parameter's times, which compare as literals do; empty if it has none. Fields that
+   * the filter does not name are omitted, which bounds the size of a cached type.
+   */
+  private static Optional<ValueType> timesIn(Object value, String filter) {
+    if (value instanceof Map<?, ?> object) {
+      Map<String, ValueType> fields = new TreeMap<>();
+      object.forEach(
+          (name, field) -> {
+            if (filter.contains(name.toString())) {
+              timesIn(field, filter).ifPresent(type -> fields.put(name.toString(), type));
+            }
+          });
+      return fields.isEmpty() ? Optional.empty() : Optional.of(new ValueType.Row(fields));
+    }
+    if (value instanceof List<?> items) {
+      var types = items.stream().map(item -> timesIn(item, filter)).distinct().toList();
+      return types.size() == 1 ? types.get(0).map(ValueType.ListOf::new) : Optional.empty();
+    }
+    boolean time =
+        value instanceof String text
+            && !text.chars().allMatch(Character::isDigit)
+            && TimeOrder.of(text).isPresent();
+    return time ? Optional.of(ValueType.TIMESTAMP) : Optional.empty();
   }
 
   private static Compiled compile(Source source) {
-    Map<String, ValueType> types = new HashMap<>();
-    source.times.forEach(name -> types.put(name, ValueType.TIMESTAMP));
     try {
       var plain = new CelExpression(source.text, List.of(DOC, PARAMS));
       return new Compiled(
           plain.overTypedColumns(
-              true, Map.of(DOC, source.documents, PARAMS, new ValueType.Row(types))),
+              true, Map.of(DOC, source.documents, PARAMS, source.params)),
           plain.requiredFields(PARAMS));
     } catch (IllegalArgumentException e) {
       throw ByssusException.invalid(
