@@ -25,10 +25,7 @@ final class TypedConversions {
 
   static final List<CelFunctionBinding> BINDINGS =
       List.of(
-          CelFunctionBinding.from(
-              TIME,
-              Object.class,
-              TypedConversions::asTimes),
+          CelFunctionBinding.from(TIME, Object.class, TypedConversions::asTimes),
           CelFunctionBinding.from(
               FLOAT,
               Object.class,
@@ -70,7 +67,8 @@ final class TypedConversions {
   /** Whether a call compares a time with another, or with a literal that spells one. */
   static boolean comparesTimes(CelCall call, Function<CelExpr, ValueType> types) {
     if (call.function().equals("@in")) {
-      return types.apply(call.args().get(0)).kind().isTime() && listsTimes(call.args().get(1), types);
+      return types.apply(call.args().get(0)).kind().isTime()
+          && listsTimes(call.args().get(1), types);
     }
     return COMPARISONS.contains(call.function())
         && call.args().stream().anyMatch(one -> types.apply(one).kind().isTime())

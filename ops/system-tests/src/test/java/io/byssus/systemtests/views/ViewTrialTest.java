@@ -17,6 +17,8 @@ import io.byssus.systemtests.TestCluster;
 import io.byssus.testkit.Program;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -138,6 +140,14 @@ final class ViewTrialTest {
       checkOutput();
       checkAggregates();
       checkResults(keys);
+
+      try (Connection migration = postgres.connect();
+          Statement statement = migration.createStatement()) {
+        migration.setAutoCommit(false);
+        statement.execute("LOCK TABLE marks");
+        // Exit code 4 would mean that the command had repeated the query until its timeout.
+        attempt(views, "views try --name pg 1").expect(2, "failed to read public.marks");
+      }
 
       // These trials do not wait until capture has noticed the renames.
       postgres.execute("ALTER TABLE people RENAME pin TO code");

@@ -152,11 +152,16 @@ public final class TableRows implements SourceRows, RowLookup {
       throws IOException {
     BiConsumer<List<String>, byte[]> found =
         (key, json) -> rows.accept(RowKey.of(key), UnsafeByteOperations.unsafeWrap(json));
-    try {
-      if (!table.equals(queried)) {
+    if (!table.equals(queried)) {
+      try {
         openUnlessWithheld(table);
-        queried = table;
+      } catch (DatabaseException e) {
+        throw new IOException(
+            "failed to read %s; check the database: %s".formatted(table, e.getMessage()), e);
       }
+      queried = table;
+    }
+    try {
       if (query.columns().isEmpty()) {
         reader.after(List.of(), query.limit(), found);
       } else if (query.columns().equals(keyNames())) {
@@ -166,7 +171,9 @@ public final class TableRows implements SourceRows, RowLookup {
       }
       return true;
     } catch (DatabaseException e) {
-      throw new IOException(
+      // Clients must not repeat a query that was too slow for the database.
+      throw new ByssusException(
+          ErrorCode.INVALID_REQUEST,
           "failed to read %s by %s; check the database, and that these columns have an index: %s"
               .formatted(table, query.columns(), e.getMessage()),
           e);
@@ -175,7 +182,8 @@ public final class TableRows implements SourceRows, RowLookup {
 
   private void openUnlessWithheld(TableName table) throws DatabaseException, IOException {
     if (!reader.open(table)) {
-      throw new IOException(table + " cannot be captured; 'byssus describe' shows why");
+      throw new ByssusException(
+          ErrorCode.INVALID_REQUEST, table + " cannot be captured; 'byssus describe' shows why");
     }
     Optional<String> obstacle =
         guard.flatMap(rules -> rules.obstacle(table, reader.declaredColumns().orElseThrow()));

@@ -1,6 +1,4 @@
 package io.byssus.views.index;
-import java.util.TreeMap;
-import java.util.Optional;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -16,11 +14,11 @@ import io.byssus.expressions.ValueType;
 import io.byssus.model.ByssusException;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.types.TableType;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 
 /**
  * The filter of one page of a query. Its parameters are values of a variable, and never become part
@@ -75,8 +73,8 @@ final class DocumentFilter {
   }
 
   /**
-   * The type of a parameter's times, which compare as literals do; empty if it has none. Fields that
-   * the filter does not name are omitted, which bounds the size of a cached type.
+   * The type of a parameter's times, which compare as literals do; empty if it has none. Fields
+   * that the filter does not name are omitted, which bounds the size of a cached type.
    */
   private static Optional<ValueType> timesIn(Object value, String filter) {
     if (value instanceof Map<?, ?> object) {
@@ -104,8 +102,7 @@ final class DocumentFilter {
     try {
       var plain = new CelExpression(source.text, List.of(DOC, PARAMS));
       return new Compiled(
-          plain.overTypedColumns(
-              true, Map.of(DOC, source.documents, PARAMS, source.params)),
+          plain.overTypedColumns(true, Map.of(DOC, source.documents, PARAMS, source.params)),
           plain.requiredFields(PARAMS));
     } catch (IllegalArgumentException e) {
       throw ByssusException.invalid(

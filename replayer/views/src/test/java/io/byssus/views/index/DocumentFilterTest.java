@@ -30,6 +30,8 @@ final class DocumentFilterTest {
           doc.at in ['2026-05-01 10:00:00'] | {} | true
           """)
   void aTimeParameterComparesAsATimeAtAnyDepth(String filter, String params, boolean holds) {
-    assertEquals(holds, new DocumentFilter(filter, params, DOCUMENTS).holds(RowKey.of(List.of("1")), DOCUMENT));
+    assertEquals(
+        holds,
+        new DocumentFilter(filter, params, DOCUMENTS).holds(RowKey.of(List.of("1")), DOCUMENT));
   }
 }
