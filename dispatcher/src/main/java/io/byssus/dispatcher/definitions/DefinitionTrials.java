@@ -95,6 +95,7 @@ final class DefinitionTrials {
     var fields = new FieldChecks();
     fields.atMost("keys", request.getKeysCount(), MAX_KEYS, "entries long");
     for (TrialKey key : request.getKeysList()) {
+      fields.partitionKey("keys.partition_key", key.getPartitionKeyBytes());
       fields.atMost("keys", key.getSerializedSize(), Limits.MAX_KEY_BYTES, "bytes long");
     }
     fields.finish();
