@@ -37,9 +37,13 @@ public final class FieldCheck {
    * @param problems unknown fields and mixed types
    * @param columns the columns that the expression names, as {@code TABLE.COLUMN}
    * @param computesWithQuotedNumbers whether the result can differ if quoted numbers are strings
+   * @param shape what is known of the expression's value
    */
   public record Result(
-      List<String> problems, Set<String> columns, boolean computesWithQuotedNumbers) {}
+      List<String> problems,
+      Set<String> columns,
+      boolean computesWithQuotedNumbers,
+      ValueShape shape) {}
 
   private FieldCheck() {}
 
@@ -51,7 +55,10 @@ public final class FieldCheck {
     }
     check.problems.removeAll(check.expected);
     return new Result(
-        List.copyOf(check.problems), Set.copyOf(check.columns), check.computesWithQuotedNumbers);
+        List.copyOf(check.problems),
+        Set.copyOf(check.columns),
+        check.computesWithQuotedNumbers,
+        value);
   }
 
   /** Returns the shape of its value. */

@@ -19,6 +19,11 @@ public final class OneOrMore {
     return section.value(key).filter(SequenceNode.class::isInstance).isPresent();
   }
 
+  /** Whether the setting is written as a single value other than null. */
+  public static boolean isOne(Section section, String key) {
+    return section.value(key).isPresent() && !isList(section, key);
+  }
+
   /**
    * Reads the setting.
    *

@@ -2,9 +2,11 @@ package io.byssus.systemtests.views;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.client.ByssusClient;
+import io.byssus.client.InvalidRequestException;
 import io.byssus.client.Key;
 import io.byssus.client.StoredRecord;
 import io.byssus.client.definitions.Trial;
@@ -248,6 +250,11 @@ final class ViewTrialTest {
             "+ added: \"s4\"",
             "failed: row.order.last[0].price / 0",
             "9/x (the view's table has no row with this key)");
+    String indexed =
+        READER.replace("document:", "indexes: [{name: i, orderBy: {buyer: time}}], document:");
+    command(0, indexed, "views try 1/s4")
+        .expect(0, "failed: index i omits the document: buyer must be a time");
+    assertThrows(InvalidRequestException.class, () -> trial(READER, "", List.of(Key.of(""))));
     command(0, READER, "views try 1/s4").expect(0, " bytes, as served");
     command(2, READER + ORDERS.formatted("pg", "public"), "views try").expect(2, "[pg, reader]");
   }

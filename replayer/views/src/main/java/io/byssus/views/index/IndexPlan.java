@@ -125,11 +125,38 @@ public final class IndexPlan implements RowIndexer.Links {
         .toList();
   }
 
+  /** Why indexes leave out a document that has their fields. */
+  public List<String> omissions(byte[] document) {
+    List<String> omissions = new ArrayList<>();
+    for (DocumentIndex index : indexes) {
+      for (Reference entry : index.entries(document)) {
+        if (List.of(DocumentIndex.MISTYPED, DocumentIndex.OVERSIZED).contains(entry.target())) {
+          omissions.add(
+              "index %s omits the document: %s"
+                  .formatted(index.spec().name(), rules(index.spec(), entry.target())));
+        }
+      }
+    }
+    return omissions;
+  }
+
   private String warning(Referring scan, List<String> entries) {
     ViewIndex index = indexes.get(scan.link().number()).spec();
-    RowKey first = scan.link().key(entries.get(0));
+    return String.format(
+        Locale.ROOT,
+        "index %s omits %s%,d %s document%s (first key: %s): %s",
+        index.name(),
+        entries.size() > MAX_COUNTED ? "more than " : "",
+        Math.min(entries.size(), MAX_COUNTED),
+        scan.target().key().sortKey(),
+        entries.size() == 1 ? "" : "s",
+        show(scan.link().key(entries.get(0))),
+        rules(index, scan.target().key()));
+  }
+
+  private static String rules(ViewIndex index, RowKey reason) {
     List<String> rules = new ArrayList<>();
-    if (scan.target().key().equals(DocumentIndex.OVERSIZED)) {
+    if (reason.equals(DocumentIndex.OVERSIZED)) {
       rules.add("the indexed fields may have at most 1 KiB together");
       index
           .each()
@@ -155,16 +182,7 @@ public final class IndexPlan implements RowIndexer.Links {
           .orderBy()
           .forEach(by -> rules.add(by.field() + " must be " + IndexOrder.describe(by.type())));
     }
-    return String.format(
-        Locale.ROOT,
-        "index %s omits %s%,d %s document%s (first key: %s): %s",
-        index.name(),
-        entries.size() > MAX_COUNTED ? "more than " : "",
-        Math.min(entries.size(), MAX_COUNTED),
-        scan.target().key().sortKey(),
-        entries.size() == 1 ? "" : "s",
-        show(first),
-        String.join(", and ", rules));
+    return String.join(", and ", rules);
   }
 
   /** A document's key, for messages. */

@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Checks a view against its tables: every column that it names must be captured, and every join
@@ -36,11 +37,12 @@ final class CatalogCheck implements TableCheck {
   }
 
   @Override
-  public void checkRoot(Section settings, ViewTable root, String where) {
-    checkTable(settings, "table", root, where);
+  public void checkRoot(Section settings, ViewTable root, String where, List<ViewJoin> joins) {
+    checkTable(settings, "table", root, where, joins);
   }
 
-  private void checkTable(Section settings, String setting, ViewTable table, String where) {
+  private void checkTable(
+      Section settings, String setting, ViewTable table, String where, List<ViewJoin> joins) {
     if (tables.get(table).columns().isEmpty()) {
       settings.problem(
           setting,
@@ -54,6 +56,11 @@ final class CatalogCheck implements TableCheck {
           setting, table.table() + " has no primary key; give it one so that it can be captured");
     }
     problem(where, shape(table, List.of()), true)
+        .map(
+            problem ->
+                problem(where, table, joins, true).isPresent()
+                    ? problem
+                    : "cannot use joined rows; move that condition to the view's 'having'")
         .ifPresent(problem -> settings.problem("where", problem));
   }
 
@@ -79,20 +86,37 @@ final class CatalogCheck implements TableCheck {
     return problems.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", problems) + hint);
   }
 
-  /** A table that is not there is reported once, and not with each of its columns. */
-  ValueShape shape(ViewTable table, List<ViewJoin> joins) {
-    return isUsable(table) ? row(table, joins) : ValueShape.ANY;
+  @Override
+  public ValueShape shape(String expression, ViewTable table, List<ViewJoin> joins) {
+    return RowExpression.of(expression)
+        .check(Map.of(RowExpression.ROW, shape(table, joins, CatalogCheck::captured)), false)
+        .shape();
   }
 
-  private ValueShape.Row row(ViewTable table, List<ViewJoin> joins) {
+  /** Declared types that expressions do not check, such as arrays, are strings. */
+  private static ValueShape captured(ColumnType type) {
+    boolean declared = type.kind() != ColumnType.Kind.JSON;
+    return declared && type.operand().equals(ValueShape.ANY)
+        ? ValueShape.Scalar.STRING
+        : type.operand();
+  }
+
+  /** A table that is not there is reported once, and not with each of its columns. */
+  ValueShape shape(ViewTable table, List<ViewJoin> joins) {
+    return shape(table, joins, numbers ? ColumnType::operand : ColumnType::shape);
+  }
+
+  private ValueShape shape(
+      ViewTable table, List<ViewJoin> joins, Function<ColumnType, ValueShape> columns) {
+    return isUsable(table) ? row(table, joins, columns) : ValueShape.ANY;
+  }
+
+  private ValueShape.Row row(
+      ViewTable table, List<ViewJoin> joins, Function<ColumnType, ValueShape> columns) {
     Map<String, ValueShape> fields =
-        new LinkedHashMap<>(
-            tables
-                .get(table)
-                .row(table.table(), numbers ? ColumnType::operand : ColumnType::shape)
-                .fields());
+        new LinkedHashMap<>(tables.get(table).row(table.table(), columns).fields());
     for (ViewJoin join : joins) {
-      ValueShape joined = shape(join.table(), join.joins());
+      ValueShape joined = shape(join.table(), join.joins(), columns);
       fields.put(join.name(), join.many() ? new ValueShape.ListOf(joined) : joined);
     }
     return new ValueShape.Row(table.table(), fields, tables.get(table).isSchemaless());
@@ -100,13 +124,13 @@ final class CatalogCheck implements TableCheck {
 
   @Override
   public void checkJoin(Section settings, ViewJoin join, ViewTable above) {
-    checkTable(settings, join.many() ? "many" : "one", join.table(), join.where());
+    checkTable(settings, join.many() ? "many" : "one", join.table(), join.where(), join.joins());
     if (!isUsable(above) || !isUsable(join.table())) {
       return;
     }
     new JoinResolver(tables, types, join, above, settings::problem).resolve();
     join.orderBy()
-        .flatMap(row(join.table(), List.of())::problem)
+        .flatMap(row(join.table(), List.of(), ColumnType::shape)::problem)
         .ifPresent(problem -> settings.problem("orderBy", problem));
   }
 }

@@ -12,13 +12,17 @@ import io.byssus.tables.SourceDatabases;
 import io.byssus.tables.SourceWeights;
 import io.byssus.tables.trial.TrialRows;
 import io.byssus.tables.types.TypeAgreement;
+import io.byssus.views.index.IndexPlan;
 import io.byssus.views.pipeline.DocumentBuilder;
 import io.byssus.views.pipeline.DocumentTemplate;
+import io.byssus.views.pipeline.DocumentType;
 import io.byssus.views.pipeline.RowWeigher;
 import io.byssus.views.pipeline.ViewLayout;
 import io.byssus.views.pipeline.ViewPlan;
 import io.byssus.views.spec.ViewSpec;
 import java.io.IOException;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -42,11 +46,14 @@ public final class ViewTrial {
   private final ViewPlan plan;
   private final TrialMirror mirror;
   private final DocumentBuilder builder;
+  private final IndexPlan indexes;
   private final Set<String> failures = new LinkedHashSet<>();
   private final TryDefinitionResponse.Builder response = TryDefinitionResponse.newBuilder();
   private long responseBytes;
 
-  private ViewTrial(ViewPlan plan, TrialMirror mirror, DocumentTemplate template) {
+  private ViewTrial(
+      ViewPlan plan, TrialMirror mirror, DocumentTemplate template, IndexPlan indexes) {
+    this.indexes = indexes;
     this.plan = plan;
     this.mirror = mirror;
     this.builder = new DocumentBuilder(plan, mirror.store(), template);
@@ -57,11 +64,11 @@ public final class ViewTrial {
   public static TryDefinitionResponse run(TrialTask task, ReplayerContext context)
       throws IOException {
     var spec = (ViewSpec) task.generation().spec();
-    var types = new TypeAgreement(task.generation(), context);
-    SourceDatabases databases = types.databases().after(task.newInputs());
+    var agreement = new TypeAgreement(task.generation(), context);
+    SourceDatabases databases = agreement.databases().after(task.newInputs());
     ViewCatalog catalog = ViewCatalog.read(spec, databases);
-    ViewLayout layout =
-        catalog.layout(task.yaml(), context.format().getAsInt(), catalog.types(types::results));
+    var types = catalog.types(agreement::results);
+    ViewLayout layout = catalog.layout(task.yaml(), context.format().getAsInt(), types);
     if (task.checkOnly()) {
       return TryDefinitionResponse.getDefaultInstance();
     }
@@ -71,7 +78,9 @@ public final class ViewTrial {
     try (var rows = new TrialRows(task.generation().inputs(), databases, context);
         var weights = new SourceWeights(databases)) {
       var mirror = new TrialMirror(catalog, plan, rows, new RowWeigher(plan, weights::of));
-      var trial = new ViewTrial(plan, mirror, new DocumentTemplate(spec, function, layout));
+      var indexes = new IndexPlan(spec.indexes(), Optional.of(DocumentType.of(spec, types)));
+      var trial =
+          new ViewTrial(plan, mirror, new DocumentTemplate(spec, function, layout), indexes);
       if (task.keys().isEmpty()) {
         trial.sample();
       } else {
@@ -90,20 +99,33 @@ public final class ViewTrial {
 
   private void build(List<RowKey> keys) throws IOException {
     Map<RowKey, ByteString> roots = mirror.roots(keys);
+    join(roots.values());
     for (RowKey key : keys) {
       add(build(key, Optional.ofNullable(roots.get(key))));
     }
+  }
+
+  /** Reads the rows of several documents together, because each change of table costs queries. */
+  private void join(Collection<ByteString> roots) throws IOException {
+    mirror.join(roots.stream().filter(plan::selects).toList());
   }
 
   private void sample() throws IOException {
     Set<RowKey> seen = new LinkedHashSet<>();
     int joined = 0;
     for (int limit : List.of(SAMPLES, MAX_ROOTS)) {
-      for (var root : mirror.firstRoots(limit).entrySet()) {
-        if (response.getResultsCount() < SAMPLES
-            && joined < MAX_JOINED
-            && seen.add(root.getKey())) {
-          joined += plan.selects(root.getValue()) ? 1 : 0;
+      var roots = mirror.firstRoots(limit).entrySet().iterator();
+      while (roots.hasNext() && response.getResultsCount() < SAMPLES && joined < MAX_JOINED) {
+        Map<RowKey, ByteString> batch = new LinkedHashMap<>();
+        while (roots.hasNext() && batch.size() < SAMPLES - response.getResultsCount()) {
+          var root = roots.next();
+          if (seen.add(root.getKey())) {
+            batch.put(root.getKey(), root.getValue());
+            joined += plan.selects(root.getValue()) ? 1 : 0;
+          }
+        }
+        join(batch.values());
+        for (var root : batch.entrySet()) {
           TrialResult.Builder result = build(root.getKey(), Optional.of(root.getValue()));
           if (result.getBytes() > 0 || result.getFailuresCount() > 0) {
             add(result);
@@ -125,7 +147,7 @@ public final class ViewTrial {
     }
   }
 
-  private TrialResult.Builder build(RowKey key, Optional<ByteString> root) throws IOException {
+  private TrialResult.Builder build(RowKey key, Optional<ByteString> root) {
     TrialResult.Builder result = TrialResult.newBuilder();
     result.getKeyBuilder().setPartitionKey(key.partitionKey()).setSortKey(key.sortKey());
     if (root.isEmpty()) {
@@ -136,12 +158,12 @@ public final class ViewTrial {
     Optional<byte[]> document = Optional.empty();
     boolean selected = plan.selects(root.get());
     if (selected) {
-      mirror.join(List.of(root.get()));
       document = builder.build(List.of(key)).get(key);
     }
     if (plan.filterFailures() > filterFailures) {
       failures.add(plan.filterProblem());
     }
+    document.map(indexes::omissions).ifPresent(failures::addAll);
     failures.stream()
         .limit(MAX_FAILURES)
         .map(

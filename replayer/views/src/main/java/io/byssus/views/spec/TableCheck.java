@@ -1,5 +1,6 @@
 package io.byssus.views.spec;
 
+import io.byssus.expressions.ValueShape;
 import io.byssus.runtime.config.Section;
 import java.util.List;
 import java.util.Optional;
@@ -14,7 +15,7 @@ public interface TableCheck {
    *
    * @param settings takes the problems
    */
-  default void checkRoot(Section settings, ViewTable root, String where) {}
+  default void checkRoot(Section settings, ViewTable root, String where, List<ViewJoin> joins) {}
 
   /**
    * Reports what is wrong with a join.
@@ -32,5 +33,10 @@ public interface TableCheck {
   default Optional<String> problem(
       String expression, ViewTable table, List<ViewJoin> joins, boolean condition) {
     return Optional.empty();
+  }
+
+  /** What is known of the value of such an expression. */
+  default ValueShape shape(String expression, ViewTable table, List<ViewJoin> joins) {
+    return ValueShape.ANY;
   }
 }

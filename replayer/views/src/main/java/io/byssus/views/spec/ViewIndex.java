@@ -8,7 +8,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -68,15 +67,11 @@ public record ViewIndex(
     return each.filter(list -> (field + ".").startsWith(list + ".")).isPresent();
   }
 
-  /**
-   * Reads the indexes of a view.
-   *
-   * @param problem why the documents cannot have a field
-   */
-  static List<ViewIndex> readAll(Section spec, Function<String, Optional<String>> problem) {
+  /** Reads the indexes of a view. */
+  static List<ViewIndex> readAll(Section spec, IndexedFields known) {
     List<ViewIndex> indexes =
         spec
-            .sections("indexes", index -> read(index, problem))
+            .sections("indexes", index -> read(index, known))
             .about("the indexes that 'byssus views find' queries")
             .check(all -> all.size() <= MAX_INDEXES, "at most " + MAX_INDEXES + " indexes")
             .orElse(List.of())
@@ -92,7 +87,7 @@ public record ViewIndex(
     return indexes;
   }
 
-  private static ViewIndex read(Section settings, Function<String, Optional<String>> problem) {
+  private static ViewIndex read(Section settings, IndexedFields known) {
     String name =
         settings
             .matching("name", NAME, "a letter followed by up to 62 letters, digits, '-' or '_'")
@@ -119,7 +114,7 @@ public record ViewIndex(
             || OneOrMore.isList(settings, "orderBy")
             || orderBy.stream().anyMatch(order -> order.nulls() != Nulls.OMITTED);
     var index = new ViewIndex(name, each, by, orderBy, composite);
-    index.check(settings, problem);
+    index.check(settings, known);
     return index;
   }
 
@@ -161,14 +156,16 @@ public record ViewIndex(
                 : Nulls.valueOf(words.group("nulls").toUpperCase(Locale.ROOT))));
   }
 
-  private void check(Section settings, Function<String, Optional<String>> problem) {
-    each.flatMap(problem).ifPresent(text -> settings.problem("each", text));
+  private void check(Section settings, IndexedFields known) {
+    each.flatMap(known::listProblem).ifPresent(text -> settings.problem("each", text));
     List<String> fields = fields();
     for (int i = 0; i < fields.size(); i++) {
       String key = i < by.size() ? "by" : "orderBy";
-      if (!isInElement(fields.get(i))) {
-        problem.apply(fields.get(i)).ifPresent(text -> settings.problem(key, text));
-      }
+      known.problem(this, fields.get(i)).ifPresent(text -> settings.problem(key, text));
+    }
+    if (orderBy.isEmpty() && OneOrMore.isOne(settings, "orderBy")) {
+      // The invalid orderBy has been reported.
+      return;
     }
     if (!settings.isDescribing() && fields.isEmpty()) {
       settings.problem("by", "an index needs 'by', 'orderBy' or both");

@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -58,7 +57,6 @@ public record ViewSpec(
   public static final DefinitionKind<ViewSpec> KIND = checked(TableCheck.NONE);
 
   private static final String ALL = "true";
-  private static final Pattern IDENTIFIERS = Pattern.compile("[\\w.]+");
 
   public ViewSpec {
     joins = List.copyOf(joins);
@@ -160,8 +158,8 @@ public record ViewSpec(
               "where",
               "a filter that selects the rows of the main table that produce a document",
               ALL);
-      check.checkRoot(spec, root, where);
       List<ViewJoin> joins = ViewJoin.readAll(spec, root, check);
+      check.checkRoot(spec, root, where, joins);
       String having =
           RowExpression.read(
               spec, "having", "a filter like 'where' that can also use the joined rows", ALL);
@@ -195,25 +193,10 @@ public record ViewSpec(
                   + " change it, all documents are computed again"),
           ViewIndex.readAll(
               spec,
-              field ->
-                  function.isPresent()
-                      ? Optional.empty()
-                      : fieldProblem(field, document, root, joins)),
+              function.isPresent()
+                  ? IndexedFields.UNKNOWN
+                  : IndexedFields.of(document, text -> check.shape(text, root, joins))),
           Atomicity.read(spec));
-    }
-
-    /** Finds an indexed field that no document can have, as far as that is known. */
-    private Optional<String> fieldProblem(
-        String field, Map<String, Object> document, ViewTable root, List<ViewJoin> joins) {
-      if (!document.isEmpty()) {
-        return document.containsKey(ViewIndex.path(field).get(0))
-            ? Optional.empty()
-            : Optional.of("the document has no field " + field + "; it has " + document.keySet());
-      }
-      String expression = "row." + field;
-      return IDENTIFIERS.matcher(field).matches() && RowExpression.problem(expression).isEmpty()
-          ? check.problem(expression, root, joins, false)
-          : Optional.empty();
     }
 
     private static ViewTable readRoot(Section spec) {

@@ -48,6 +48,14 @@ class IndexesTest {
   @Test
   void invalidIndexesAreRefused() {
     refused("indexes: [{name: a}]", "needs 'by', 'orderBy' or both");
+    refused("indexes: [{name: a, orderBy: []}]", "needs 'by', 'orderBy' or both");
+    refused("indexes: [{name: a, orderBy: null}]", "needs 'by', 'orderBy' or both");
+    refused("indexes: [{name: a, orderBy: {}}]", "one field with its type");
+    assertEquals(
+        1,
+        assertThrows(ConfigException.class, () -> spec("indexes: [{name: a, orderBy: a}]"))
+            .problems()
+            .size());
     refused("indexes: [{by: a}]", "name: missing");
     refused("indexes: [{name: a, by: a}, {name: a, by: b}]", "two indexes are named a");
     refused("indexes: [{name: a, by: a..b}]", "is not a field");

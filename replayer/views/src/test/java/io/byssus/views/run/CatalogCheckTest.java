@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.definitions.yaml.Definitions;
+import io.byssus.expressions.ValueShape;
 import io.byssus.expressions.ValueShape.Scalar;
 import io.byssus.runtime.config.ConfigException;
 import io.byssus.tables.origin.Collation;
@@ -36,7 +37,15 @@ class CatalogCheckTest {
               column("code", "text", "utf8mb4_general_ci", 0),
               column("exact", "text", "utf8mb4_bin", 0)),
           table("customers"),
-          columns(column("id", NUMBER, "", 1), column("name", "text", "utf8mb4_bin", 0)),
+          columns(
+              column("id", NUMBER, "", 1),
+              column("name", "text", "utf8mb4_bin", 0),
+              new Declared(
+                  new Column(
+                      "tags",
+                      new ColumnType("text[]", Kind.INCOMPARABLE, ValueShape.ANY),
+                      Collation.EXACT),
+                  false)),
           table("lines"),
           columns(
               column("order_id", NUMBER, "", 1),
@@ -86,6 +95,49 @@ class CatalogCheckTest {
         assertThrows(ConfigException.class, () -> read(indexed + "[{name: a, by: buyer.nam}]"));
     String problem = refused.problems().get(0).text();
     assertTrue(problem.matches("spec.indexes\\[0].by: .*did you mean name.*"), problem);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          {}                      | each: lines, by: lines.lin  | by: shop.lines has no column lin; did you mean line?
+          {all: row.lines}        | each: all, by: all.lin      | by: shop.lines has no column lin; did you mean line?
+          {a: {all: row.lines}}   | each: a.al, by: a.al.line   | each: the document has no field a.al; a has [all]
+          {who: row.buyer}        | by: [who.nam]               | by: shop.customers has no column nam; did you mean name?
+          {}                      | by: lines.line              | by: lines is a list; to index its elements, set 'each: lines'
+          {}                      | by: [id, lines]             | by: lines is a list; to index its elements, set 'each: lines'
+          {}                      | each: lines, by: lines      | by: lines is an object; name one of its fields [order_id, line, hash]
+          {}                      | each: buyer, by: buyer.name | each: buyer is not a list; remove 'each', or name a 'many' join
+          {tags: row.code}        | each: tags, by: tags        | each: tags is text, not a list. Array, SET and JSON columns are captured as text; build a list in 'document', as 'Index rules' in the manual shows
+          {}                      | each: buyer.tags, by: buyer.tags | each: buyer.tags is text, not a list. Array, SET and JSON columns are captured as text; build a list in 'document', as 'Index rules' in the manual shows
+          """)
+  void anIndexThatWouldStayEmptyIsRefused(String document, String index, String problem) {
+    ConfigException refused = assertThrows(ConfigException.class, () -> indexed(document, index));
+    assertEquals(
+        List.of("spec.indexes[0]." + problem),
+        refused.problems().stream().map(each -> each.text()).toList());
+  }
+
+  @Test
+  void indexesThatCanHaveEntriesOrThatFormat4AcceptedAreAccepted() {
+    indexed("{}", "each: lines, by: [lines.line, buyer.name], orderBy: {lines.hash: number desc}");
+    indexed("{tags: \"row.code.split(',')\"}", "each: tags, by: tags");
+    indexed("{tags: [row.code, row.exact]}", "each: tags, by: tags");
+    indexed("{tags: 'row.lines.filter(l, l.line > 1).map(l, l.line)'}", "each: tags, by: tags");
+    indexed("{tags: \"row.lines.map(l, {'n': l.line})\"}", "each: tags, by: tags.n");
+    indexed("{tags: 'has(row.later) ? row.later : []'}", "each: tags, by: tags.name");
+    indexed("{who: row.buyer}", "by: who.later");
+    indexed("{}", "by: lines");
+  }
+
+  private static void indexed(String document, String index) {
+    read(
+        "{name: buyer, one: shop.customers, by: customer_id}",
+        "{many: shop.lines, by: order_id}\n  indexes: [{name: a, %s}]%s"
+            .formatted(index, document.equals("{}") ? "" : "\n  document: " + document));
   }
 
   @Test
@@ -161,7 +213,7 @@ class CatalogCheckTest {
             "{name: buyer, one: shop.customers, by: id, where: row.nam != ''}\n"
                 + "  where: row.buyer.id > 0"),
         "8: spec.joins[0].where: shop.customers has no column nam; did you mean name?",
-        "9: spec.where: shop.orders has no column buyer; it has id, customer_id, code, exact");
+        "9: spec.where: cannot use joined rows; move that condition to the view's 'having'");
   }
 
   @ParameterizedTest
