@@ -80,7 +80,7 @@ public final class ReplacedBackups {
         && entry.getReplacement().getRoleMs() >= startedMs;
   }
 
-  private static boolean isComplete(NamespaceEntry entry, long startedMs) {
+  static boolean isComplete(NamespaceEntry entry, long startedMs) {
     List<NamePeriod> periods = entry.getReplacement().getPeriodsList();
     return !Replacements.isLoaded(entry)
         || (!periods.isEmpty() && periods.get(0).getFromMs() < startedMs);

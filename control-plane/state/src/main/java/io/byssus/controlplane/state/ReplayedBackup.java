@@ -46,17 +46,29 @@ public final class ReplayedBackup {
       tail.rules.values().forEach(rules -> TailNamespaces.keepNewer(logged, rules));
       dropped.addAll(tail.dropped);
     }
+    if (complete) {
+      file.getBackupBuilder().setStartedMs(completeBeforeMs(backup));
+    }
     ClusterMap.Builder map = file.getStateBuilder().getMapBuilder();
     map.getNamespacesBuilderList().stream()
         .filter(entry -> ReplacedBackups.hasRecords(entry.build()))
         .forEach(this::update);
     dropNew(map, backup.getState().getNextNamespaceId());
-    if (complete) {
-      // No shard lacks records of a namespace that took its name during the backup.
-      long startedMs = backup.getBackup().getStartedMs();
-      file.getBackupBuilder()
-          .setStartedMs(Math.max(startedMs, lastSwitchMs(backup.getState()) + 1));
-    }
+  }
+
+  /**
+   * The namespaces that took their name before this time are complete after a complete replay. That
+   * includes the switches during the backup, up to the first load from files: its records are not
+   * in the log, and a snapshot can precede its mark.
+   */
+  private static long completeBeforeMs(BackupFile backup) {
+    long startedMs = backup.getBackup().getStartedMs();
+    return backup.getState().getMap().getNamespacesList().stream()
+        .filter(entry -> Replacements.isFromFiles(entry) && ReplacedBackups.hasRecords(entry))
+        .flatMap(entry -> entry.getReplacement().getPeriodsList().stream().limit(1))
+        .map(NamePeriod::getFromMs)
+        .filter(switchedMs -> switchedMs >= startedMs)
+        .reduce(Math.max(startedMs, lastSwitchMs(backup.getState()) + 1), Math::min);
   }
 
   /** The backup to restore. Its snapshots are unchanged. */
@@ -85,8 +97,10 @@ public final class ReplayedBackup {
   private void update(NamespaceEntry.Builder entry) {
     NamespaceRules before = entry.getRules();
     NamespaceRules newest = logged.getOrDefault(before.getNamespaceId(), before);
-    if (Replacements.isStaging(entry.build())) {
+    if (!ReplacedBackups.isComplete(entry.build(), file.getBackup().getStartedMs())) {
       leftOut.add(describe(before));
+    }
+    if (Replacements.isStaging(entry.build())) {
       return;
     }
     if (dropped.contains(before.getNamespaceId()) && ClusterImage.isActive(entry.build())) {

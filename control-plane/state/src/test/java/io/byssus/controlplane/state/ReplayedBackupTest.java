@@ -5,7 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
+import io.byssus.clustermap.ClusterImage;
+import io.byssus.model.Formats;
 import io.byssus.proto.internal.v1.BackupFile;
+import io.byssus.proto.internal.v1.ControlCommand;
+import io.byssus.proto.internal.v1.ReplaceCommand.Step;
 import io.byssus.proto.internal.v1.StoredBackup;
 import io.byssus.proto.log.v1.LogRecord;
 import io.byssus.proto.log.v1.NamespaceDrop;
@@ -87,6 +92,60 @@ class ReplayedBackupTest {
     restore(1, false);
 
     assertEquals("none", world.served("films"));
+  }
+
+  @Test
+  void aTableThatWasLoadedThroughTheLogDuringTheBackupIsServedAfterACompleteReplay() {
+    long startedMs = world.now;
+    int loaded = replace(Step.START, Step.SEAL);
+
+    assertEquals(List.of(), restore(startedMs, true));
+    assertEquals(loaded, servedTable());
+  }
+
+  @Test
+  void aTableThatWasLoadedFromFilesDuringTheBackupIsLeftOutBecauseTheLogLacksItsRecords() {
+    int before = replace(Step.START_FILES, Step.LIST_FILES, Step.SEAL_FILES);
+    long startedMs = world.now;
+    int during = replace(Step.START_FILES, Step.LIST_FILES, Step.SEAL_FILES);
+
+    List<String> notes = restore(startedMs, true);
+
+    assertEquals(before, servedTable());
+    assertTrue(notes.get(0).endsWith("left out: places (id " + during + ")."), notes::toString);
+  }
+
+  @Test
+  void suchATableCannotBeRolledBackTo() {
+    long startedMs = world.now;
+    int during = replace(Step.START_FILES, Step.LIST_FILES, Step.SEAL_FILES);
+    grant(Step.ROLL_BACK, 0);
+
+    restore(startedMs, true);
+
+    assertEquals(places.getNamespaceId(), servedTable());
+    assertFalse(ClusterImage.isActive(world.state.image().namespace(during).orElseThrow()));
+  }
+
+  /** Takes the steps of a load and switches to its table, whose id is returned. */
+  private int replace(Step... steps) {
+    world.raiseFormat(Formats.HIGHEST);
+    int id = world.state.nextNamespaceId();
+    List.of(steps).forEach(step -> grant(step, id));
+    grant(Step.SWITCH, id);
+    return id;
+  }
+
+  private void grant(Step step, int id) {
+    ControlCommand.Builder command = ReplaceWorld.command(step, "places", id).toBuilder();
+    if (step == Step.LIST_FILES) {
+      command.getReplaceBuilder().setManifestSha256(ByteString.copyFromUtf8("parts"));
+    }
+    world.grant(world.sealed(command));
+  }
+
+  private int servedTable() {
+    return ReplaceWorld.id(world.state.image().namespace("places").orElseThrow());
   }
 
   private List<String> restore(long startedMs, boolean complete) {
