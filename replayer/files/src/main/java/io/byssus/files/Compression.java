@@ -30,7 +30,7 @@ public final class Compression {
     in.reset();
     InputStream content;
     if (start.startsWith("1f8b")) {
-      content = new GZIPInputStream(new Members(in), BUFFER_BYTES);
+      content = new WholeGzip(new Members(in));
     } else if (start.startsWith("28b52ffd")) {
       content = new ZstdInputStreamNoFinalizer(in);
     } else if (start.isEmpty()) {
@@ -54,8 +54,24 @@ public final class Compression {
    * available: a pipe that is empty for a moment would end the input.
    */
   private static final class Members extends FilterInputStream {
+    private long bytesRead;
+
     Members(InputStream in) {
       super(in);
+    }
+
+    @Override
+    public int read() throws IOException {
+      int next = in.read();
+      bytesRead += next < 0 ? 0 : 1;
+      return next;
+    }
+
+    @Override
+    public int read(byte[] bytes, int offset, int length) throws IOException {
+      int count = in.read(bytes, offset, length);
+      bytesRead += Math.max(0, count);
+      return count;
     }
 
     @Override
@@ -64,6 +80,35 @@ public final class Compression {
       boolean more = in.read() >= 0;
       in.reset();
       return more ? 1 : 0;
+    }
+  }
+
+  /** The JDK's reader ends without an error at a later member whose header it cannot read. */
+  private static final class WholeGzip extends GZIPInputStream {
+    private static final int TRAILER_BYTES = 8;
+
+    private final Members members;
+    private long filledUntil;
+
+    WholeGzip(Members members) throws IOException {
+      super(members, BUFFER_BYTES);
+      this.members = members;
+    }
+
+    @Override
+    protected void fill() throws IOException {
+      super.fill();
+      filledUntil = members.bytesRead;
+    }
+
+    @Override
+    public int read(byte[] bytes, int offset, int length) throws IOException {
+      int count = super.read(bytes, offset, length);
+      if (count < 0 && inf.getRemaining() + members.bytesRead - filledUntil > TRAILER_BYTES) {
+        throw new IOException(
+            "the compressed data is damaged: the bytes after a gzip member are not another member");
+      }
+      return count;
     }
   }
 

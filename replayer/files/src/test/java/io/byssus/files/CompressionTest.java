@@ -2,6 +2,7 @@ package io.byssus.files;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.github.luben.zstd.ZstdOutputStream;
@@ -13,10 +14,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Arrays;
+import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -50,5 +53,34 @@ final class CompressionTest {
     byte[] file = bytes.toByteArray();
     assertArrayEquals(TEXT, read(file, name));
     assertThrows(IOException.class, () -> read(Arrays.copyOf(file, file.length / 2), name));
+  }
+
+  /** The sizes put the second member's header before, across and after the end of a buffer. */
+  @Test
+  void aGzipFileFailsIfTheHeaderOfALaterMemberIsDamagedOrTruncated() throws IOException {
+    for (int size = 65_490; size < 65_530; size++) {
+      byte[] text = new byte[size];
+      new SplittableRandom(size).nextBytes(text);
+      var bytes = new ByteArrayOutputStream();
+      gzip(text, bytes);
+      int second = bytes.size();
+      gzip(TEXT, bytes);
+      gzip(new byte[0], bytes);
+      byte[] file = bytes.toByteArray();
+
+      assertEquals(size + TEXT.length, read(file, "gzip").length);
+      assertArrayEquals(text, read(Arrays.copyOf(file, second), "gzip"));
+      for (int kept : new int[] {1, 5, 9}) {
+        assertThrows(IOException.class, () -> read(Arrays.copyOf(file, second + kept), "gzip"));
+      }
+      file[second] = 0;
+      assertThrows(IOException.class, () -> read(file, "gzip"));
+    }
+  }
+
+  private static void gzip(byte[] text, ByteArrayOutputStream file) throws IOException {
+    try (OutputStream out = new GZIPOutputStream(file)) {
+      out.write(text);
+    }
   }
 }
