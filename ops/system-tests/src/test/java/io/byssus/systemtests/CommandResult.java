@@ -8,6 +8,7 @@ import io.byssus.cli.ByssusCommand;
 import io.byssus.cli.core.Streams;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
 import java.io.PrintStream;
 import java.util.List;
 
@@ -20,14 +21,16 @@ public record CommandResult(List<String> arguments, int exitCode, String out, St
 
   /** Runs a command with the given standard input. */
   public static CommandResult run(List<String> arguments, String input) {
+    return run(arguments, new ByteArrayInputStream(input.getBytes(UTF_8)));
+  }
+
+  /** Runs a command that reads its standard input from a stream. */
+  public static CommandResult run(List<String> arguments, InputStream input) {
     var out = new ByteArrayOutputStream();
     var err = new ByteArrayOutputStream();
     var streams =
         new Streams(
-            new ByteArrayInputStream(input.getBytes(UTF_8)),
-            new PrintStream(out, true, UTF_8),
-            new PrintStream(err, true, UTF_8),
-            false);
+            input, new PrintStream(out, true, UTF_8), new PrintStream(err, true, UTF_8), false);
     int exitCode = ByssusCommand.execute(streams, arguments.toArray(String[]::new));
     return new CommandResult(arguments, exitCode, out.toString(UTF_8), err.toString(UTF_8));
   }

@@ -13,6 +13,7 @@ import io.byssus.client.Consistency;
 import io.byssus.client.Key;
 import io.byssus.client.Namespace;
 import io.byssus.client.NamespaceLoad;
+import io.byssus.client.OperationOptions;
 import io.byssus.client.PageToken;
 import io.byssus.client.ReadOptions;
 import io.byssus.client.Scan;
@@ -25,10 +26,14 @@ import io.byssus.client.admin.ConflictRule;
 import io.byssus.client.admin.NamespaceDescription;
 import io.byssus.client.admin.NamespaceSettings;
 import io.byssus.model.ErrorCode;
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -44,6 +49,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code import --replace} and its rollback on a cluster with security, and the usual mistakes. */
 @Tag("slow")
@@ -214,7 +221,6 @@ final class ReplaceCommandsTest {
     assertEquals(code, failure.code(), failure::toString);
   }
 
-  /** Runs a command with CSV rows on its standard input, and checks its exit code and output. */
   @Test
   void deleteOlderLeavesTheFileAndEveryNewerWrite() throws Exception {
     admin
@@ -257,16 +263,60 @@ final class ReplaceCommandsTest {
     byssus(2, "use --replace", "a,1\n", "import --namespace unversioned --delete-older");
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {0, 100})
+  void anImportChangesNothingInATableThatReplacesItsOwn(int laterRows) {
+    String name = "scores" + laterRows;
+    admin
+        .admin()
+        .createNamespace(NamespaceSettings.of(name).withConflictRule(ConflictRule.VERSION));
+    admin.namespace(name).put(Key.of("older"), "old", WriteOptions.defaults().withVersion(1));
+    String first = rows(0, 20_000, "imported");
+    InputStream replacing =
+        new InputStream() {
+          @Override
+          public int read() {
+            try (NamespaceLoad load = admin.loads().start(name)) {
+              load.put(
+                  Key.of("k0"),
+                  "loaded".getBytes(UTF_8),
+                  OperationOptions.defaults().withVersion(5));
+              load.commit();
+            }
+            return -1;
+          }
+        };
+    List<InputStream> input =
+        List.of(stream(HEADER + first), replacing, stream(rows(0, laterRows, "late")));
+
+    byssus(
+        6,
+        name,
+        new SequenceInputStream(Collections.enumeration(input)),
+        "import --namespace " + name + " --value value --delete-older --version 10");
+
+    assertEquals(Map.of("k0", "loaded"), records(name, 0));
+  }
+
+  private static InputStream stream(String text) {
+    return new ByteArrayInputStream(text.getBytes(UTF_8));
+  }
+
   private static String rows(int from, int to, String value) {
     return IntStream.range(from, to)
         .mapToObj(i -> "k" + i + "," + value + "\n")
         .collect(Collectors.joining());
   }
 
+  /** Runs a command with CSV rows on its standard input, and checks its exit code and output. */
   private static void byssus(int exit, String expected, String rows, String words) {
+    byssus(exit, expected, stream(HEADER + rows), words);
+  }
+
+  private static void byssus(int exit, String expected, InputStream input, String words) {
     List<String> all = new ArrayList<>(List.of(words.split(" ")));
     all.addAll(List.of("--endpoint", cluster.cluster().endpoint(), "--timeout", "1m"));
     all.addAll(List.of("--tls", cluster.trust().toString(), "--token-file", token.toString()));
-    System.out.println(CommandResult.run(all, HEADER + rows).expect(exit, expected));
+    System.out.println(CommandResult.run(all, input).expect(exit, expected));
   }
 }

@@ -1,14 +1,13 @@
 package io.byssus.cli.imports;
 
 import io.byssus.client.Key;
-import io.byssus.client.Namespace;
 import io.byssus.client.OperationOptions;
 import io.byssus.client.StreamedWriter;
-import io.byssus.client.WriterOptions;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /** Writes the records of an input into a namespace. */
@@ -37,14 +36,13 @@ public final class NamespaceImport {
   public static void run(
       RecordReader records,
       ImportPoint from,
-      Namespace namespace,
-      WriterOptions options,
+      Supplier<StreamedWriter> writers,
       UnaryOperator<OperationOptions> terms,
       Acknowledgements outcome,
       Progress progress)
       throws IOException, BadRowException {
     skip(records, from);
-    try (StreamedWriter writer = namespace.writer(options)) {
+    try (StreamedWriter writer = writers.get()) {
       long begun = 0;
       Optional<ImportedRecord> next = records.next();
       while (next.isPresent() && outcome.failure().isEmpty()) {

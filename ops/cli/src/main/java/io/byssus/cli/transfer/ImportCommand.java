@@ -197,7 +197,11 @@ public final class ImportCommand extends Subcommand {
         long count = write(client, named, records, session);
         return replace.deletesOlder()
             ? deleteOlder(
-                client, records, replace.objection(records, count, badCount.getAsLong()), session)
+                client,
+                named,
+                records,
+                replace.objection(records, count, badCount.getAsLong()),
+                session)
             : ExitCodes.OK;
       }
       LoadOptions options = replace.loadOptions(source.bytes(), ifAbsent, streams.err());
@@ -235,7 +239,11 @@ public final class ImportCommand extends Subcommand {
   }
 
   private int deleteOlder(
-      ByssusClient client, RecordReader records, Optional<String> objection, Session session)
+      ByssusClient client,
+      NamespaceDescription table,
+      RecordReader records,
+      Optional<String> objection,
+      Session session)
       throws IOException {
     if (objection.isPresent()) {
       streams.report("older records were not deleted: " + objection.get());
@@ -244,7 +252,8 @@ public final class ImportCommand extends Subcommand {
     var progress = new TransferProgress(streams.err(), System::nanoTime);
     long version = records.versions().get(0);
     long older =
-        OlderRecords.delete(client.namespace(namespace), version, writes(session), progress);
+        OlderRecords.delete(
+            client.namespace(namespace), table.id(), version, writes(session), progress);
     progress.done(older, "below version " + Long.toUnsignedString(version) + " deleted");
     sessionFile.save(session);
     return ExitCodes.OK;

@@ -75,8 +75,8 @@ final class ImportRun {
       NamespaceImport.run(
           records,
           from,
-          client.namespace(namespace.name()),
-          options,
+          // After a replace or a rollback, the remaining rows must not go to the other table.
+          () -> client.namespace(namespace.name()).writer(options, namespace.id()),
           terms,
           outcome,
           now -> {

@@ -21,17 +21,19 @@ final class OlderRecords {
    * Deletes at the version below the import's. Such a delete loses against every newer write,
    * whether that precedes the scan, follows it, or races with the delete.
    *
+   * @param id the table that received the import; one that has replaced it is left unchanged
    * @param version unsigned
    * @return the number of older records that were found
    */
   static long delete(
-      Namespace namespace, long version, WriterOptions options, TransferProgress progress) {
+      Namespace namespace, int id, long version, WriterOptions options, TransferProgress progress) {
     var failure = new AtomicReference<RuntimeException>();
     WriteListener listener = (result, failed) -> failure.compareAndSet(null, failed);
-    var linearizable = ReadOptions.defaults().withConsistency(Consistency.LINEARIZABLE);
+    var linearizable =
+        ReadOptions.defaults().withConsistency(Consistency.LINEARIZABLE).withNamespaceId(id);
     long scanned = 0;
     long older = 0;
-    try (StreamedWriter writer = namespace.writer(options);
+    try (StreamedWriter writer = namespace.writer(options, id);
         ScanAllCursor records = namespace.scanAll(ScanAll.defaults(), linearizable)) {
       while (failure.get() == null && records.hasNext()) {
         StoredRecord record = records.next();
