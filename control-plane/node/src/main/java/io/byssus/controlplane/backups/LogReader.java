@@ -1,7 +1,6 @@
 package io.byssus.controlplane.backups;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.byssus.clustermap.Replacements;
 import io.byssus.controlplane.log.LogProvisioner;
 import io.byssus.controlplane.state.Catalog;
 import io.byssus.model.StampTimes;
@@ -133,11 +132,8 @@ final class LogReader implements AutoCloseable {
     return writes;
   }
 
-  /** The time to which a record moves the shard clock at least. A load's mark may not move it. */
+  /** The time to which a record moves the shard clock. */
   static long clockMs(ConsumerRecord<byte[], byte[]> entry, LogRecord record) {
-    if (record.hasNamespaceConfig() && record.getRulesVersion() == Replacements.SEALED_VERSION) {
-      return 0;
-    }
     return Math.min(entry.timestamp(), record.getWriterTimeMs() + StampTimes.WRITER_LEAD_MILLIS);
   }
 

@@ -1,6 +1,7 @@
 package io.byssus.controlplane.backups;
 
 import com.google.protobuf.UnsafeByteOperations;
+import io.byssus.clustermap.Replacements;
 import io.byssus.controlplane.state.TailNamespaces;
 import io.byssus.model.Formats;
 import io.byssus.model.WriteBlocks;
@@ -104,9 +105,13 @@ record ShardTail(
 
     /** The time is needed if Kafka has lost its metadata too, and reuses epochs. */
     private boolean isSnapshotsLast(ConsumerRecord<byte[], byte[]> entry) {
+      LogRecord record = LogReader.parse(entry);
+      // The mark of a load from files does not move the shard clock.
+      boolean mark =
+          record.hasNamespaceConfig() && record.getRulesVersion() == Replacements.SEALED_VERSION;
       return entry.offset() == nextOffset - 1
           && (epoch < 0 || entry.leaderEpoch().orElse(epoch) == epoch)
-          && LogReader.clockMs(entry, LogReader.parse(entry)) <= clockMs;
+          && (mark || LogReader.clockMs(entry, record) <= clockMs);
     }
 
     private Optional<String> halt(ConsumerRecord<byte[], byte[]> entry, LogRecord record) {
