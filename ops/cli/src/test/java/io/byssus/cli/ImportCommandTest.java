@@ -139,6 +139,20 @@ class ImportCommandTest {
   }
 
   @Test
+  void aStateFileInAMissingDirectoryIsRefusedBeforeTheFirstWrite() throws IOException {
+    String input = file("t.csv", "key,value\n" + rows(0, 10));
+    Path missing = folder.resolve("loads");
+    for (String option : List.of("--resume", "--session")) {
+      run(2, input, option, missing.resolve("monday").toString());
+      assertTrue(command.errors().contains(option), command.errors());
+      assertTrue(
+          command.errors().contains(missing + " is not a writable directory; create it"),
+          command.errors());
+    }
+    assertEquals(0, store.written.get());
+  }
+
+  @Test
   void aResumedImportRepeatsAFailedWriteThatLaterWritesHaveOvertaken() throws IOException {
     String input = file("t.csv", "key,value\n" + rows(0, 5_000));
     String progress = folder.resolve("progress").toString();

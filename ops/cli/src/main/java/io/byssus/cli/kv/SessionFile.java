@@ -19,6 +19,7 @@ public final class SessionFile {
   @Option(
       names = "--session",
       paramLabel = "FILE",
+      converter = StateFileText.class,
       description =
           "Share a session between commands through this file, which is created if missing. Reads"
               + " then reflect everything that earlier commands with the same file wrote or read.")

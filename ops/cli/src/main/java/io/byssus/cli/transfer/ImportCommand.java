@@ -13,6 +13,7 @@ import io.byssus.cli.imports.RejectedRows;
 import io.byssus.cli.imports.ResumeFile;
 import io.byssus.cli.kv.LifetimeOptions;
 import io.byssus.cli.kv.SessionFile;
+import io.byssus.cli.kv.StateFileText;
 import io.byssus.cli.namespaces.NamespacesCommand;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.Condition;
@@ -94,6 +95,7 @@ public final class ImportCommand extends Subcommand {
   @Option(
       names = "--resume",
       paramLabel = "FILE",
+      converter = StateFileText.class,
       description =
           "Save progress in this file, and resume from it if it exists. The file is"
               + " removed when the import completes.")
