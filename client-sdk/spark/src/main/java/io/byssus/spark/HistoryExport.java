@@ -34,7 +34,8 @@ public final class HistoryExport {
 
   /**
    * The value on one line, with the field from which expressions read the variable kafka. A value
-   * that is not a JSON object becomes a dead letter, as it does in the topic.
+   * that is not a JSON object becomes a dead letter, as it does in the topic. The headers are
+   * empty, not absent, so that an expression can still look for an optional header.
    */
   private static final String LINE =
       """
@@ -43,7 +44,8 @@ public final class HistoryExport {
           if(value rlike '^\\\\s*\\\\{\\\\s*\\\\}', '', ','),
           '"@kafka":',
           to_json(
-            struct(key, unix_millis(written_at) as timestamp, topic, partition, offset),
+            struct(key, unix_millis(written_at) as timestamp, topic, partition, offset,
+              cast(map() as map<string, string>) as headers),
             map('ignoreNullFields', 'false')),
           '}')
         else value end

@@ -57,6 +57,7 @@ final class LakeRebuildTest {
         topic: orders
         user: kafka.key
         id: event.id
+        where: "!('test' in kafka.headers)"
         over: [all]
       """;
 
