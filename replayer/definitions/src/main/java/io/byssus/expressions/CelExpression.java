@@ -327,9 +327,18 @@ public final class CelExpression {
       throw new CostLimitException(text + ": " + e.getMessage());
     } catch (CelEvaluationException e) {
       throw e.getErrorCode() == CelErrorCode.ATTRIBUTE_NOT_FOUND
-          ? new MissingFieldException(text + ": " + reason(e), e)
+          ? new MissingFieldException(text + ": " + reason(e) + kafkaHint(variables), e)
           : new IllegalArgumentException(text + ": " + reason(e), e);
     }
+  }
+
+  /** An event from a topic has all fields of {@link #KAFKA}; one from a file may lack them. */
+  private String kafkaHint(Map<String, ?> variables) {
+    return text.contains(KAFKA)
+            && variables.get(KAFKA) instanceof Map<?, ?> kafka
+            && !kafka.keySet().containsAll(requiredFields(KAFKA))
+        ? " An event from a file must supply the fields of kafka in its object \"@kafka\""
+        : "";
   }
 
   /**

@@ -122,6 +122,15 @@ final class EventReaderTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"user: kafka.key", "where: kafka.offset > 0", "value: kafka.headers"})
+  void aFileWithoutKafkaFieldsIsReportedWithTheRemedy(String setting) {
+    try (var trial = trial("topic: a\n" + setting)) {
+      trial.add("files", bytes("1"), bytes("{\"user\":\"ada\",\"time\":1704067200000}"));
+      assertProblem(trial, "must supply the fields of kafka in its object \"@kafka\"");
+    }
+  }
+
   @Test
   void aTimestampAheadOfTheClockIsReadUnchangedAndNotWrittenToKafka() {
     long ahead = Instant.now().plusSeconds(600).toEpochMilli();
