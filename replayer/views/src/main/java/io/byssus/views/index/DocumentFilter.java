@@ -13,7 +13,9 @@ import io.byssus.expressions.TimeOrder;
 import io.byssus.expressions.ValueType;
 import io.byssus.model.ByssusException;
 import io.byssus.tables.RowKey;
+import io.byssus.tables.TableRecord.TooLarge;
 import io.byssus.tables.types.TableType;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -111,7 +113,9 @@ final class DocumentFilter {
   }
 
   /**
-   * Whether a document passes. As in SQL, it does not if an operand is null.
+   * Whether a document passes. As in SQL, it does not if an operand is null. Neither does it if the
+   * filter fails on a document that has an error object in place of some data: one oversized row
+   * must not make the following pages unreachable.
    *
    * @throws ByssusException INVALID_REQUEST if the filter fails for another reason
    */
@@ -128,7 +132,7 @@ final class DocumentFilter {
     } catch (CostLimitException e) {
       throw failure(key, e, "");
     } catch (IllegalArgumentException e) {
-      if (condition.failsOnlyOnNull(variables)) {
+      if (condition.failsOnlyOnNull(variables) || hasErrorObject(variables.get(DOC))) {
         return false;
       }
       throw failure(
@@ -138,6 +142,14 @@ final class DocumentFilter {
     } finally {
       steps += budget.spent();
     }
+  }
+
+  private static boolean hasErrorObject(Object value) {
+    if (value instanceof Map<?, ?> fields) {
+      return fields.containsKey(TooLarge.FIELD) || hasErrorObject(fields.values());
+    }
+    return value instanceof Collection<?> items
+        && items.stream().anyMatch(DocumentFilter::hasErrorObject);
   }
 
   private static ByssusException failure(RowKey key, IllegalArgumentException cause, String hint) {

@@ -20,6 +20,7 @@ import io.byssus.proto.views.v1.FindRequest;
 import io.byssus.proto.views.v1.FindResponse;
 import io.byssus.proto.views.v1.QueryRequest;
 import io.byssus.tables.RowKey;
+import io.byssus.tables.TableRecord.TooLarge;
 import io.byssus.tables.ViewNames;
 import io.byssus.views.pipeline.RowId;
 import io.byssus.views.pipeline.RowIndexer;
@@ -206,6 +207,24 @@ class CompositeIndexesTest {
     var first = tags(1).setFilter("doc.n > params.min").setParams("{\"min\":0}").setLimit(1);
     String token = index.page(first).join().getNextPageToken();
     invalid(first.setPageToken(token).setParams("{\"min\":1}"), "does not belong to this query");
+  }
+
+  @Test
+  void anErrorObjectInADocumentFailsNoFilteredQuery() {
+    String oversized = TooLarge.marker(2_000_000).toStringUtf8();
+    String small = "{\"n\":1}";
+    String document = "{\"s\":\"a\",\"one\":%s,\"many\":[%s]}";
+    index.put(1, oversized);
+    index.put(2, "{\"byssus_error\":\"DOCUMENT_FAILED\",\"reason\":\"too many rows\"}");
+    index.put(3, document.formatted(oversized, small));
+    index.put(4, document.formatted(small, oversized));
+    index.put(5, document.formatted(small, small));
+
+    assertEquals(List.of("4", "5"), index.find(query("text").setFilter("doc.one.n == 1")));
+    assertEquals(
+        List.of("3", "5"), index.find(query("text").setFilter("doc.many.all(m, m.n == 1)")));
+    assertEquals(List.of("1", "2"), index.find(query("text").setFilter("has(doc.byssus_error)")));
+    invalid(query("text").setFilter("doc.one.m == 1"), "fails on the document 5");
   }
 
   private void invalid(QueryRequest.Builder request, String expected) {
