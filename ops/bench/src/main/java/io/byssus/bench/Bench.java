@@ -6,19 +6,25 @@ import io.byssus.bench.engine.BenchCase;
 import io.byssus.bench.engine.CaseResult;
 import io.byssus.bench.engine.CaseRun;
 import io.byssus.bench.engine.Rounds;
+import io.byssus.bench.growth.GrowthCurve;
+import io.byssus.bench.growth.GrowthLine;
+import io.byssus.bench.growth.GrowthRun;
 import io.byssus.bench.load.Records;
 import io.byssus.bench.stage.Extent;
+import io.byssus.bench.stage.OwnClusters;
 import io.byssus.bench.stage.Stage;
 import io.byssus.bench.stage.StagePlan;
 import io.byssus.cluster.ExitCleanUp;
 import io.byssus.cluster.ThrowAwayFolder;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
-/** Measures Byssus against what it stands on and against its peers, in one run. */
+/** Runs the benchmark cases or the growth curves, with their files in a temporary directory. */
 public final class Bench {
   private static final int VALUE_BYTES = 100;
 
@@ -31,10 +37,20 @@ public final class Bench {
   private final Consumer<String> progress;
 
   /**
-   * A run.
+   * A run that has not started yet.
    *
-   * @param progress is told, in a line, what is being done
+   * @param <R> one result
    */
+  @FunctionalInterface
+  public interface Run<R> {
+    /**
+     * Measures, and passes on each result as soon as it is complete, even a failed one. All
+     * processes have ended and all files are removed when this returns or the JVM shuts down.
+     */
+    void measure(Consumer<R> results) throws Exception;
+  }
+
+  /** Creates a runner that reports each step to {@code progress}, in one line. */
   public Bench(BenchConfig config, Consumer<String> progress) {
     this.config = config;
     this.progress = progress;
@@ -50,13 +66,36 @@ public final class Bench {
   }
 
   /**
-   * Measures. All processes have ended and all files are removed when this returns, and also when
-   * the JVM is told to end before.
+   * A run of the selected cases.
    *
-   * @param rows is told each row when it is there; one that failed or was skipped says so
+   * @throws IllegalArgumentException if a selected name is not a case or a group of cases
    */
-  public void run(Consumer<CaseResult> rows) throws Exception {
-    try (ThrowAwayFolder folder = ThrowAwayFolder.create(config.temporary(), "byssus-bench-")) {
+  public Run<CaseResult> caseRun() {
+    checkNames("case", Stream.concat(cases().stream(), Catalog.GROUPS.stream()).toList());
+    return this::measureCases;
+  }
+
+  /**
+   * A run of the selected curves. A result consists of the lines of one curve.
+   *
+   * @throws IllegalArgumentException if a selected name is not a curve
+   */
+  public Run<List<GrowthLine>> growthRun() {
+    checkNames("curve", GrowthCurve.labels());
+    return this::measureCurves;
+  }
+
+  private void checkNames(String kind, List<String> known) {
+    for (String name : config.names()) {
+      if (!known.contains(name)) {
+        throw new IllegalArgumentException(
+            "there is no %s '%s'; choose from: %s".formatted(kind, name, String.join(", ", known)));
+      }
+    }
+  }
+
+  private void measureCases(Consumer<CaseResult> rows) throws Exception {
+    try (ThrowAwayFolder folder = newFolder()) {
       StagePlan plan =
           new StagePlan(
               config.main(),
@@ -66,18 +105,30 @@ public final class Bench {
               config.extent());
       try (Stage stage = new Stage(plan, progress, loaded -> WarmUp.run(loaded, warmUp()));
           ExitCleanUp untilDone = new ExitCleanUp(stage, folder)) {
-        run(stage, rows);
+        for (BenchCase benchCase : Catalog.on(stage, config.rounds().length())) {
+          if (isAskedFor(benchCase)) {
+            Rounds rounds = benchCase.conduct().of(config.rounds());
+            new CaseRun(rounds, progress).run(benchCase).forEach(rows);
+          }
+        }
       }
     }
   }
 
-  private void run(Stage stage, Consumer<CaseResult> rows) throws InterruptedException {
-    for (BenchCase benchCase : Catalog.on(stage, config.rounds().length())) {
-      if (isAskedFor(benchCase)) {
-        Rounds rounds = benchCase.conduct().of(config.rounds());
-        new CaseRun(rounds, progress).run(benchCase).forEach(rows);
-      }
+  private void measureCurves(Consumer<List<GrowthLine>> lines) throws Exception {
+    List<GrowthCurve> curves =
+        Stream.of(GrowthCurve.values())
+            .filter(curve -> config.names().isEmpty() || config.names().contains(curve.label()))
+            .toList();
+    try (ThrowAwayFolder folder = newFolder();
+        OwnClusters clusters = new OwnClusters(config.main(), folder.path());
+        ExitCleanUp untilDone = new ExitCleanUp(clusters, folder)) {
+      new GrowthRun(clusters, config.rounds(), config.records(), progress).run(curves, lines);
     }
+  }
+
+  private ThrowAwayFolder newFolder() throws IOException {
+    return ThrowAwayFolder.create(config.temporary(), "byssus-bench-");
   }
 
   /** Two minutes with the usual rounds: about what a JVM's compilers need. */
@@ -88,11 +139,11 @@ public final class Bench {
   }
 
   private boolean isAskedFor(BenchCase benchCase) {
-    return config.cases().isEmpty()
+    return config.names().isEmpty()
         ? !benchCase.conduct().onlyWhereNamed()
-        : config.cases().contains(benchCase.name())
+        : config.names().contains(benchCase.name())
             || Catalog.GROUPS.stream()
-                .filter(config.cases()::contains)
+                .filter(config.names()::contains)
                 .anyMatch(group -> benchCase.name().startsWith(group + "-"));
   }
 }

@@ -39,7 +39,7 @@ class BenchTest {
         ByssusClient client = ByssusClient.connect(cluster.endpoint())) {
       List<CaseResult> rows = new ArrayList<>();
       BenchConfig config = config(temporary, List.of("get"), Optional.of(cluster.endpoint()));
-      new Bench(config, line -> {}).run(rows::add);
+      new Bench(config, line -> {}).caseRun().measure(rows::add);
 
       assertEquals(1, rows.size());
       CaseResult row = rows.get(0);
@@ -59,7 +59,7 @@ class BenchTest {
     List<CaseResult> rows = new ArrayList<>();
     // What there is of a cluster is not asked for.
     BenchConfig config = config(temporary, List.of("replay"), Optional.of("127.0.0.1:1"));
-    new Bench(config, line -> {}).run(rows::add);
+    new Bench(config, line -> {}).caseRun().measure(rows::add);
 
     assertEquals(1, rows.size());
     assertTrue(rows.get(0).figures().isPresent(), rows.get(0)::trouble);
@@ -79,7 +79,7 @@ class BenchTest {
         new BenchConfig(
             main, directory, List.of("tls"), Optional.empty(), rounds, 1_000, Extent.USUAL);
 
-    new Bench(config, line -> {}).run(rows::add);
+    new Bench(config, line -> {}).caseRun().measure(rows::add);
 
     assertEquals(3, rows.size());
     rows.forEach(row -> assertTrue(row.figures().isPresent(), row::trouble));
@@ -90,7 +90,7 @@ class BenchTest {
     IllegalArgumentException refused =
         assertThrows(
             IllegalArgumentException.class,
-            () -> config(directory, List.of("gett"), Optional.empty()));
+            new Bench(config(directory, List.of("gett"), Optional.empty()), line -> {})::caseRun);
     assertTrue(refused.getMessage().contains("'gett'"), refused.getMessage());
     assertTrue(refused.getMessage().contains("get-direct"), refused.getMessage());
     assertFalse(Bench.cases().isEmpty());

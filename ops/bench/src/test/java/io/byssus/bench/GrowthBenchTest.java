@@ -8,10 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.bench.engine.Rounds;
 import io.byssus.bench.growth.Growth;
+import io.byssus.bench.growth.GrowthCurve;
 import io.byssus.bench.growth.GrowthLine;
 import io.byssus.bench.growth.GrowthLine.Mark;
+import io.byssus.bench.growth.GrowthRun;
 import io.byssus.bench.load.Records;
 import io.byssus.bench.stage.ClusterSource;
+import io.byssus.bench.stage.Extent;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.Key;
 import io.byssus.client.VersionQuery;
@@ -23,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -53,7 +57,8 @@ class GrowthBenchTest {
                 cluster.close();
               });
         };
-    bench("versions").run(three, lines::addAll);
+    new GrowthRun(three, SHORT, RECORDS, line -> {})
+        .run(List.of(GrowthCurve.VERSIONS), lines::addAll);
 
     assertEquals(
         List.of(
@@ -80,14 +85,22 @@ class GrowthBenchTest {
   @Test
   void aCurveThatThereIsNotIsRefusedWithThoseThatThereAre() {
     IllegalArgumentException refused =
-        assertThrows(IllegalArgumentException.class, () -> bench("get"));
+        assertThrows(IllegalArgumentException.class, bench("get")::growthRun);
     assertTrue(refused.getMessage().contains("'get'"), refused.getMessage());
     assertTrue(refused.getMessage().contains("value-size"), refused.getMessage());
   }
 
-  private GrowthBench bench(String curve) {
-    return new GrowthBench(
-        new GrowthConfig("no.such.Main", directory, List.of(curve), SHORT, RECORDS), line -> {});
+  private Bench bench(String curve) {
+    return new Bench(
+        new BenchConfig(
+            "no.such.Main",
+            directory,
+            List.of(curve),
+            Optional.empty(),
+            SHORT,
+            RECORDS,
+            Extent.USUAL),
+        line -> {});
   }
 
   private LocalCluster cluster(String name, int shards) throws Exception {

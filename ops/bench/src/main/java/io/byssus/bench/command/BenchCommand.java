@@ -2,21 +2,26 @@ package io.byssus.bench.command;
 
 import io.byssus.bench.Bench;
 import io.byssus.bench.BenchConfig;
-import io.byssus.bench.GrowthConfig;
 import io.byssus.bench.cases.Production;
 import io.byssus.bench.engine.Rounds;
 import io.byssus.bench.inner.InnerLoops;
+import io.byssus.bench.report.CaseReport;
+import io.byssus.bench.report.GrowthReport;
+import io.byssus.bench.report.Report;
 import io.byssus.bench.stage.Extent;
 import io.byssus.cli.ByssusMain;
 import io.byssus.cli.core.EndpointText;
+import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
 import io.byssus.cli.core.Subcommand;
 import io.byssus.runtime.config.HostPort;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -193,9 +198,37 @@ final class BenchCommand extends Subcommand {
       return checked(() -> new InnerReport(streams, output).run(cases, effort));
     }
     if (growth) {
-      return new GrowthReport(streams, output, report).run(growthConfig());
+      if (endpoint != null) {
+        throw usage("--growth starts its own clusters and cannot be combined with --endpoint");
+      }
+      Rounds rounds = quick ? quickRounds(1) : rounds(GROWTH_MOST_WARM_UPS, GROWTH_ROUNDS);
+      return measure(checked(() -> bench(rounds).growthRun()), new GrowthReport());
     }
-    return new CaseReport(streams, output, report).run(config());
+    Rounds rounds = quick ? quickRounds(0) : rounds(MOST_WARM_UPS, ROUNDS);
+    return measure(checked(() -> bench(rounds).caseRun()), new CaseReport());
+  }
+
+  /** Measures, prints the results, writes the page, and returns the exit code. */
+  private <R> int measure(Bench.Run<R> run, Report<R> results) throws Exception {
+    // If the file is not writable, fail before the long run.
+    Files.writeString(report, results.page());
+    try {
+      run.measure(result -> streams.report(results.add(result)));
+    } finally {
+      // The results are reported even if the clean-up failed.
+      output.print(
+          streams,
+          results.json(),
+          Function.identity(),
+          results.table().text(),
+          "nothing was measured");
+      if (!output.json()) {
+        results.notes().forEach(streams.out()::println);
+      }
+      Files.writeString(report, results.page());
+      streams.report("the report is in " + report);
+    }
+    return results.failed() ? ExitCodes.FAILED : ExitCodes.OK;
   }
 
   private InnerLoops.Effort effort() {
@@ -215,27 +248,17 @@ final class BenchCommand extends Subcommand {
     return length;
   }
 
-  private BenchConfig config() {
-    Rounds rounds = quick ? quickRounds(0) : rounds(MOST_WARM_UPS, ROUNDS);
-    return checked(
-        () ->
-            new BenchConfig(
-                ByssusMain.class.getName(),
-                temporary(),
-                cases,
-                Optional.ofNullable(endpoint).map(HostPort::toString),
-                rounds,
-                records(),
-                extent()));
-  }
-
-  private GrowthConfig growthConfig() {
-    if (endpoint != null) {
-      throw usage("--growth starts its own clusters and cannot be combined with --endpoint");
-    }
-    Rounds rounds = quick ? quickRounds(1) : rounds(GROWTH_MOST_WARM_UPS, GROWTH_ROUNDS);
-    return checked(
-        () -> new GrowthConfig(ByssusMain.class.getName(), temporary(), cases, rounds, records()));
+  private Bench bench(Rounds rounds) {
+    BenchConfig config =
+        new BenchConfig(
+            ByssusMain.class.getName(),
+            Path.of(System.getProperty("java.io.tmpdir")),
+            cases,
+            Optional.ofNullable(endpoint).map(HostPort::toString),
+            rounds,
+            records(),
+            extent());
+    return new Bench(config, streams::report);
   }
 
   private Rounds rounds(int mostWarmUps, int counted) {
@@ -248,10 +271,6 @@ final class BenchCommand extends Subcommand {
 
   private Duration length(int usualSeconds) {
     return Duration.ofSeconds(checkedSeconds(seconds != null ? seconds : usualSeconds));
-  }
-
-  private static Path temporary() {
-    return Path.of(System.getProperty("java.io.tmpdir"));
   }
 
   private <T> T checked(Supplier<T> config) {

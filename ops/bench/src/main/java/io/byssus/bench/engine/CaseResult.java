@@ -91,6 +91,16 @@ public record CaseResult(
         ceiling.contender().omits());
   }
 
+  /** Identifies the row: the case and its baseline. */
+  public String title() {
+    return name + " against " + ceilingName;
+  }
+
+  /** One of "measured", "skipped" and "failed". */
+  public String status() {
+    return figures.isPresent() ? "measured" : skipped ? "skipped" : "failed";
+  }
+
   /** Whether the median of the ratios is as it must be; never without figures. */
   public boolean reached() {
     return figures.isPresent() && target.isReachedBy(figures.get().ratio().median());

@@ -45,6 +45,18 @@ public interface Running extends AutoCloseable {
     return Optional.empty();
   }
 
+  /** The percentiles of {@link #latencies}. */
+  default Optional<LatencyCurve.Point> latencyAt(double perSecond, Duration length)
+      throws Exception {
+    return latencies(perSecond, length)
+        .map(
+            nanos ->
+                new LatencyCurve.Point(
+                    perSecond,
+                    nanos.getValueAtPercentile(50) / 1e3,
+                    nanos.getValueAtPercentile(99) / 1e3));
+  }
+
   /** The cost of the last {@link #measure}, if it is measured. */
   default Optional<Cost> cost() {
     return Optional.empty();

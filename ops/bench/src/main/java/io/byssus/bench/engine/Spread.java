@@ -10,6 +10,14 @@ import java.util.List;
  * @param max the largest
  */
 public record Spread(double median, double min, double max) {
+  /** Returns the figure of a round, and fails if it is not positive. */
+  public static double positive(double figure) {
+    if (!(figure > 0)) {
+      throw new IllegalStateException("a measurement must give a positive result, got " + figure);
+    }
+    return figure;
+  }
+
   /**
    * The spread of figures.
    *

@@ -5,12 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.HdrHistogram.Histogram;
 
 /** A contender and its figures so far. What goes wrong is kept; it takes no further turn then. */
 final class Turn implements AutoCloseable {
-  private static final double NANOS_OF_MICRO = 1_000;
-
   /** Figures of two rounds that lie no further apart than this are of one contender, as warm. */
   private static final double STEADY = 0.1;
 
@@ -83,11 +80,7 @@ final class Turn implements AutoCloseable {
       before = latest;
       latest = figure;
       if (counts) {
-        if (!(figure > 0 || (figure == 0 && mayBeZero))) {
-          throw new IllegalStateException(
-              "a measurement must give a positive result, got " + figure);
-        }
-        figures.add(figure);
+        figures.add(figure == 0 && mayBeZero ? figure : Spread.positive(figure));
         running.cost().ifPresent(costs::add);
       }
     } catch (InterruptedException e) {
@@ -109,15 +102,11 @@ final class Turn implements AutoCloseable {
     List<LatencyCurve.Point> points = new ArrayList<>();
     try {
       for (double load : loads) {
-        Optional<Histogram> latencies = running.latencies(load * highest, length);
-        if (latencies.isEmpty()) {
+        Optional<LatencyCurve.Point> point = running.latencyAt(load * highest, length);
+        if (point.isEmpty()) {
           return;
         }
-        points.add(
-            new LatencyCurve.Point(
-                load * highest,
-                latencies.get().getValueAtPercentile(50) / NANOS_OF_MICRO,
-                latencies.get().getValueAtPercentile(99) / NANOS_OF_MICRO));
+        points.add(point.get());
       }
       curve = Optional.of(new LatencyCurve(name, points));
     } catch (InterruptedException e) {

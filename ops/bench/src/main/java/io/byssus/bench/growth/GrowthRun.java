@@ -8,7 +8,6 @@ import io.byssus.bench.growth.GrowthFigure.Kind;
 import io.byssus.bench.growth.GrowthLine.Mark;
 import io.byssus.bench.stage.ClusterSource;
 import io.byssus.bench.stage.SpreadRecords;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -17,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
-import org.HdrHistogram.Histogram;
 
 /**
  * Measures a curve: every point on a cluster of its own, so that none is warmer, fuller or more
@@ -28,7 +26,6 @@ import org.HdrHistogram.Histogram;
  * <p>A point that fails has no figures and says why; the others are measured.
  */
 public final class GrowthRun {
-  private static final double NANOS_OF_MICRO = 1_000;
   private static final double LOAD = 0.5;
 
   /** A round that is faster than the fastest by less than this does not show that it warms up. */
@@ -55,16 +52,17 @@ public final class GrowthRun {
     this.progress = progress;
   }
 
-  /**
-   * Measures a usual cluster and keeps no figure: the JVM that measures must be warm, too, or the
-   * first point of the first curve would look dear.
-   */
-  public void warmUp() throws InterruptedException {
+  /** Measures the curves, and passes on the lines of each: one line for each figure. */
+  public void run(List<GrowthCurve> curves, Consumer<List<GrowthLine>> lines)
+      throws InterruptedException {
+    // This JVM must be warm too, or the first point of the first curve would appear too slow.
     tryToMeasure("warm-up", GrowthCurve.NAMESPACES.points(records).get(0));
+    for (GrowthCurve curve : curves) {
+      lines.accept(linesOf(curve));
+    }
   }
 
-  /** The lines of a curve, one for each figure. */
-  public List<GrowthLine> run(GrowthCurve curve) throws InterruptedException {
+  private List<GrowthLine> linesOf(GrowthCurve curve) throws InterruptedException {
     Map<GrowthFigure, List<Mark>> lines = new LinkedHashMap<>();
     for (GrowthPoint point : curve.points(records)) {
       Measured measured = tryToMeasure(curve.label() + "=" + point.x(), point);
@@ -126,7 +124,7 @@ public final class GrowthRun {
           measured.put(new GrowthFigure(workload, Kind.THROUGHPUT), throughput);
           measured.put(
               new GrowthFigure(workload, Kind.P99),
-              spread(() -> p99Micros(running, load, rounds.length())));
+              spread(() -> running.latencyAt(load, rounds.length()).orElseThrow().p99Micros()));
         }
       }
       return measured;
@@ -150,21 +148,8 @@ public final class GrowthRun {
   private Spread spread(Callable<Double> round) throws Exception {
     List<Double> figures = new ArrayList<>();
     for (int i = 0; i < rounds.counted(); i++) {
-      figures.add(positive(round.call()));
+      figures.add(Spread.positive(round.call()));
     }
     return Spread.of(figures);
-  }
-
-  private static double p99Micros(Running running, double perSecond, Duration length)
-      throws Exception {
-    Histogram latencies = running.latencies(perSecond, length).orElseThrow();
-    return latencies.getValueAtPercentile(99) / NANOS_OF_MICRO;
-  }
-
-  private static double positive(double figure) {
-    if (!(figure > 0)) {
-      throw new IllegalStateException("a measurement must give a positive result, got " + figure);
-    }
-    return figure;
   }
 }

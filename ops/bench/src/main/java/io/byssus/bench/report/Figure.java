@@ -1,26 +1,17 @@
 package io.byssus.bench.report;
 
-import io.byssus.bench.engine.CaseResult;
-import io.byssus.bench.growth.GrowthLine;
+import io.byssus.bench.engine.Spread;
 import java.util.Locale;
-import java.util.OptionalDouble;
+import java.util.Optional;
+import java.util.function.ToDoubleFunction;
 
-/** Figures as people read them. */
+/** Formats numbers for people. */
 public final class Figure {
   private Figure() {}
 
-  /** Whether a target is reached; a dash where there is none. */
-  public static String reached(CaseResult row) {
-    if (!row.target().isSet()) {
-      return "–";
-    }
-    return row.reached() ? "yes" : "no";
-  }
-
-  /** How many times the cost at the first point a cost is; a dash where that is not known. */
-  public static String rise(GrowthLine line, GrowthLine.Mark mark) {
-    OptionalDouble rise = line.rise(mark);
-    return rise.isPresent() ? "× " + of(rise.getAsDouble()) : "–";
+  /** One value of a spread; empty if it was not measured. */
+  static String of(Optional<Spread> spread, ToDoubleFunction<Spread> value) {
+    return spread.map(measured -> of(value.applyAsDouble(measured))).orElse("");
   }
 
   /** A whole number: 10,000. */

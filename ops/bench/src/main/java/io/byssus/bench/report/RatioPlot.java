@@ -3,7 +3,6 @@ package io.byssus.bench.report;
 import io.byssus.bench.engine.CaseResult;
 import io.byssus.bench.engine.Spread;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * Ratios by case, as parts of their targets: a bar to the median, a line from the smallest to the
@@ -27,49 +26,27 @@ final class RatioPlot {
         measured.stream()
             .mapToDouble(row -> row.figures().get().ratio().max() / row.target().ratio())
             .reduce(LEAST_SCALE, Math::max);
-    int height = ROW * (measured.size() + 1);
-    StringBuilder svg = new StringBuilder();
-    line(svg, "<svg width=\"%d\" height=\"%d\">", WIDTH, height);
+    Svg svg = new Svg(WIDTH, ROW * (measured.size() + 1));
     int y = 0;
     for (CaseResult row : measured) {
       Spread ratio = row.figures().get().ratio();
       double target = row.target().ratio();
-      double median = x(ratio.median() / target, scale);
-      int middle = y + ROW / 2;
-      String label = HtmlReport.escaped(row.name() + " against " + row.ceilingName());
-      line(svg, "<text x=\"0\" y=\"%d\">%s</text>", middle + 4, label);
-      line(
-          svg,
+      double middle = y + ROW / 2.0;
+      svg.text(Svg.BLACK, 0, middle + 4, "start", row.title());
+      double length = x(ratio.median() / target, scale) - LABELS;
+      svg.add(
           "<rect x=\"%d\" y=\"%d\" width=\"%.1f\" height=\"%d\" fill=\"%s\"/>",
-          LABELS,
-          y + 5,
-          median - LABELS,
-          ROW - 10,
-          row.reached() ? "#3b7dd8" : "#c2506b");
-      line(
-          svg,
-          "<line x1=\"%.1f\" y1=\"%d\" x2=\"%.1f\" y2=\"%d\" stroke=\"#222\"/>",
-          x(ratio.min() / target, scale),
-          middle,
-          x(ratio.max() / target, scale),
-          middle);
+          LABELS, y + 5, length, ROW - 10, row.reached() ? Svg.BLUE : Svg.RED);
+      double min = x(ratio.min() / target, scale);
+      svg.line(Svg.BLACK, false, min, middle, x(ratio.max() / target, scale), middle);
       y += ROW;
     }
-    line(
-        svg,
-        "<line x1=\"%.1f\" y1=\"0\" x2=\"%.1f\" y2=\"%d\" stroke=\"#222\" stroke-dasharray=\"4\"/>",
-        x(1, scale),
-        x(1, scale),
-        y);
-    line(svg, "<text x=\"%.1f\" y=\"%d\">target</text>", x(1, scale) + 4, y + 14);
-    return svg.append("</svg>\n").toString();
+    svg.line(Svg.BLACK, true, x(1, scale), 0, x(1, scale), y);
+    svg.text(Svg.BLACK, x(1, scale) + 4, y + 14, "start", "target");
+    return svg.end();
   }
 
   private static double x(double partOfTarget, double scale) {
     return LABELS + (WIDTH - LABELS) * partOfTarget / scale;
-  }
-
-  private static void line(StringBuilder svg, String format, Object... values) {
-    svg.append(String.format(Locale.ROOT, format, values)).append('\n');
   }
 }

@@ -39,7 +39,7 @@ class GrowthReportTest {
 
   @Test
   void aPointIsOneJsonObject() throws Exception {
-    JsonNode point = new ObjectMapper().readTree(GrowthJson.of(THROUGHPUT).get(1).toString());
+    JsonNode point = new ObjectMapper().readTree(report(THROUGHPUT).json().get(1).toString());
     assertEquals("namespaces", point.get("curve").textValue());
     assertEquals(10_000, point.get("x").longValue());
     assertEquals("get-throughput", point.get("figure").textValue());
@@ -55,7 +55,7 @@ class GrowthReportTest {
 
   @Test
   void aPointThatWasNotMeasuredIsNullAndSaysWhy() {
-    JsonNode point = GrowthJson.of(P99).get(1);
+    JsonNode point = report(P99).json().get(1);
     for (String name : List.of("median", "min", "max", "rise")) {
       assertTrue(point.get(name).isNull(), name);
     }
@@ -68,14 +68,14 @@ class GrowthReportTest {
     assertEquals(
         "namespaces: target not reached: for get-throughput, the cost per operation must be flat,"
             + " but the relative costs are × 1.00 (namespaces: 1), × 2.00 (namespaces: 10,000)",
-        GrowthVerdict.of(List.of(THROUGHPUT)));
+        new GrowthReport().add(List.of(THROUGHPUT)));
     GrowthLine one = new GrowthLine(GrowthCurve.SHARDS, P99.figure(), P99.marks().subList(0, 1));
-    assertEquals("shards: target reached", GrowthVerdict.of(List.of(one)));
+    assertEquals("shards: target reached", new GrowthReport().add(List.of(one)));
   }
 
   @Test
   void thePageIsWellFormedAndRefersToNothingOutside() throws Exception {
-    String page = GrowthPage.of(List.of(THROUGHPUT, P99));
+    String page = report(THROUGHPUT, P99).page();
     int body = page.indexOf("<body>");
     DocumentBuilderFactory.newInstance()
         .newDocumentBuilder()
@@ -84,11 +84,27 @@ class GrowthReportTest {
     assertTrue(page.contains("failed: no &lt;&amp;&gt; cluster"), page);
     assertEquals(2, page.split("<svg", -1).length - 1, "a plot of each kind");
     // Two medians joined, at the ends of the axis.
-    assertTrue(page.matches("(?s).*<polyline points=\"100\\.0,[0-9.]+ 600\\.0,[0-9.]+\".*"), page);
+    assertTrue(
+        page.matches(
+            "(?s).*<polyline points=\"100\\.0,[0-9.]+ 600\\.0,[0-9.]+\" fill=\"none\""
+                + " stroke=\"#3b7dd8.*"),
+        page);
   }
 
   @Test
   void nothingMeasuredIsAPageToo() {
-    assertTrue(GrowthPage.of(List.of()).endsWith("</html>\n"));
+    assertTrue(new GrowthReport().page().endsWith("</html>\n"));
+  }
+
+  @Test
+  void aPointWithoutFiguresIsAFailureButAMissedTargetIsNot() {
+    assertTrue(report(P99).failed());
+    assertFalse(report(THROUGHPUT).failed());
+  }
+
+  private static GrowthReport report(GrowthLine... lines) {
+    GrowthReport report = new GrowthReport();
+    report.add(List.of(lines));
+    return report;
   }
 }

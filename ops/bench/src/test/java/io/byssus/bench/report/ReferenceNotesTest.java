@@ -113,15 +113,15 @@ class ReferenceNotesTest {
     CaseResult slow = row("get", "db", 500, GET);
     CaseResult near = row("get", "echo", 100, ECHO);
     ReferenceNotes notes = notes(slow, near);
-    JsonNode reference = JsonReport.of(slow, notes).get("reference");
+    JsonNode reference = CaseJson.of(slow, notes).get("reference");
     assertEquals(1_000, reference.get("low").doubleValue());
     assertEquals(0.5, reference.get("part").doubleValue());
     assertFalse(reference.get("within_30_percent").booleanValue());
     assertTrue(reference.get("why").textValue().startsWith("unknown. "));
-    assertTrue(JsonReport.of(near, notes).get("reference").get("within_30_percent").booleanValue());
-    assertFalse(JsonReport.of(near, notes).get("reference").has("why"));
-    assertFalse(JsonReport.of(failed(GET), notes).has("reference"));
-    assertTrue(HtmlReport.of(List.of(slow, near)).contains("<p>db (get): 500 ops/s in this run"));
+    assertTrue(CaseJson.of(near, notes).get("reference").get("within_30_percent").booleanValue());
+    assertFalse(CaseJson.of(near, notes).get("reference").has("why"));
+    assertFalse(CaseJson.of(failed(GET), notes).has("reference"));
+    assertTrue(ReportTest.report(slow, near).page().contains("<p>db (get): 500 ops/s in this run"));
   }
 
   /** What is said of the first row, which is off. */

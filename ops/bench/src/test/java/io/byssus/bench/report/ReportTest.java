@@ -61,7 +61,7 @@ class ReportTest {
 
   @Test
   void aRowIsOneJsonObject() throws Exception {
-    JsonNode row = new ObjectMapper().readTree(JsonReport.of(MEASURED, NO_NOTES).toString());
+    JsonNode row = new ObjectMapper().readTree(CaseJson.of(MEASURED, NO_NOTES).toString());
     assertEquals("get", row.get("case").textValue());
     assertEquals("echo \"&\"", row.get("against").textValue());
     assertEquals(25_000, row.get("subject").doubleValue());
@@ -78,7 +78,7 @@ class ReportTest {
 
   @Test
   void whatWasNotMeasuredIsNullAndNotReached() {
-    JsonNode row = JsonReport.of(SKIPPED, NO_NOTES);
+    JsonNode row = CaseJson.of(SKIPPED, NO_NOTES);
     for (String name : List.of("subject", "ceiling", "ratio", "min", "max")) {
       assertTrue(row.get(name).isNull(), name);
     }
@@ -89,7 +89,7 @@ class ReportTest {
 
   @Test
   void thePageIsWellFormedAndRefersToNothingOutside() throws Exception {
-    String page = HtmlReport.of(List.of(MEASURED, SKIPPED));
+    String page = report(MEASURED, SKIPPED).page();
     int body = page.indexOf("<body>");
     DocumentBuilderFactory.newInstance()
         .newDocumentBuilder()
@@ -97,13 +97,29 @@ class ReportTest {
     assertFalse(page.contains("<script") || page.contains("http") || page.contains("src="), page);
     assertTrue(page.contains("Get &lt;&amp;&gt;: p99 solid, p50 dashed"), page);
     assertTrue(page.contains("skipped: redis-server is not on the path"), page);
-    assertTrue(page.contains("0.450 – 0.550"), page);
+    assertTrue(page.contains(">0.450</td><td class=\"n\">0.550<"), page);
+  }
+
+  @Test
+  void theConsoleHasOneRowForEachBaselineAndSkippingIsNoFailure() {
+    CaseReport report = new CaseReport();
+    assertEquals("get: Byssus 25,000, baseline 50,000 (ops/s), ratio 0.500", report.add(MEASURED));
+    assertEquals(
+        "get-direct against Redis GET skipped: redis-server is not on the path",
+        report.add(SKIPPED));
+    assertEquals(
+        List.of(
+            "CASE|AGAINST|BYSSUS|BASELINE|UNIT|RATIO|MIN|MAX|TARGET|REACHED",
+            "get|echo \"&\"|25,000|50,000|ops/s|0.500|0.450|0.550|" + MEASURED.target() + "|yes",
+            "get-direct|Redis GET|skipped|ops/s|" + SKIPPED.target() + "|no"),
+        report.table().text().lines().stream().map(line -> line.replaceAll(" {2,}", "|")).toList());
+    assertFalse(report.failed());
   }
 
   @Test
   void nothingMeasuredIsAPageToo() {
-    assertTrue(HtmlReport.of(List.of(SKIPPED)).endsWith("</html>\n"));
-    assertTrue(HtmlReport.of(List.of()).endsWith("</html>\n"));
+    assertTrue(report(SKIPPED).page().endsWith("</html>\n"));
+    assertTrue(report().page().endsWith("</html>\n"));
   }
 
   @Test
@@ -112,5 +128,11 @@ class ReportTest {
     assertEquals("1.23", Figure.of(1.234));
     assertEquals("12.3", Figure.of(12.34));
     assertEquals("123,457", Figure.of(123_456.7));
+  }
+
+  static CaseReport report(CaseResult... rows) {
+    CaseReport report = new CaseReport();
+    List.of(rows).forEach(report::add);
+    return report;
   }
 }

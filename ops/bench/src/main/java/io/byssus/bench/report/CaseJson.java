@@ -9,9 +9,9 @@ import io.byssus.bench.engine.Reference;
 import io.byssus.bench.engine.Target;
 import java.util.Locale;
 
-/** A row for programs. */
-public final class JsonReport {
-  private JsonReport() {}
+/** The JSON form of a case's result. */
+final class CaseJson {
+  private CaseJson() {}
 
   /**
    * One object: {@code case}, {@code against}, {@code unit}, {@code subject} and {@code ceiling}
@@ -28,7 +28,7 @@ public final class JsonReport {
    *
    * @param notes of all rows of the run
    */
-  public static ObjectNode of(CaseResult row, ReferenceNotes notes) {
+  static ObjectNode of(CaseResult row, ReferenceNotes notes) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("case", row.name()).put("against", row.ceilingName()).put("unit", row.unit());
     if (row.figures().isPresent()) {
@@ -51,7 +51,7 @@ public final class JsonReport {
     } else {
       json.putNull("target").putNull("bound").putNull("reached");
     }
-    json.put("status", status(row));
+    json.put("status", row.status());
     if (row.figures().isPresent() && row.reference().isPresent()) {
       json.set("reference", reference(row, notes));
     }
@@ -91,12 +91,5 @@ public final class JsonReport {
   private static void put(ObjectNode json, Cost cost) {
     cost.p99Millis().ifPresent(millis -> json.put("p99_millis", millis));
     json.put("cpu_micros", cost.cpuMicros()).put("guarantee", cost.guarantee());
-  }
-
-  private static String status(CaseResult row) {
-    if (row.figures().isPresent()) {
-      return "measured";
-    }
-    return row.skipped() ? "skipped" : "failed";
   }
 }
