@@ -11,7 +11,7 @@ import io.byssus.bench.stage.DefinitionChain;
 import io.byssus.bench.stage.EventTopic;
 import io.byssus.bench.stage.Once;
 import io.byssus.bench.stage.Stage;
-import io.byssus.bench.stage.WebhookReceiver;
+import io.byssus.bench.stage.TimedReceiver;
 import io.byssus.runtime.Await;
 import java.time.Duration;
 import java.util.HashMap;
@@ -155,21 +155,21 @@ final class Graphs {
 
   private Running sink() throws Exception {
     var cluster = stage.signals();
-    WebhookReceiver receiver = cluster.newReceiver(LATENCY, CONCURRENCY);
+    TimedReceiver receiver = cluster.newReceiver(LATENCY, CONCURRENCY);
     EventTopic events = cluster.newWebhook(receiver, CONCURRENCY);
     return rate(receiver, (first, count) -> events.write(count));
   }
 
   private static Running bare() throws Exception {
-    var receiver = new WebhookReceiver(LATENCY, CONCURRENCY);
+    var receiver = new TimedReceiver(LATENCY, CONCURRENCY);
     var poster = new BarePoster(CONCURRENCY);
-    WebhookReceiver.Sender sender =
+    TimedReceiver.Sender sender =
         (first, count) ->
             poster.send(IntStream.range(first, first + count).mapToObj(receiver::request).toList());
     return Running.of(rate(receiver, sender), receiver);
   }
 
-  private static Running rate(WebhookReceiver receiver, WebhookReceiver.Sender sender) {
+  private static Running rate(TimedReceiver receiver, TimedReceiver.Sender sender) {
     return length ->
         receiver.perSecond(CONCURRENCY * (int) Math.max(1, length.dividedBy(LATENCY)), sender);
   }

@@ -83,12 +83,12 @@ public final class SignalCluster implements AutoCloseable {
   }
 
   /** Starts a receiver that is closed with the cluster. */
-  public WebhookReceiver newReceiver(Duration latency, int concurrency) throws IOException {
-    return cluster.add(new WebhookReceiver(latency, concurrency));
+  public TimedReceiver newReceiver(Duration latency, int concurrency) throws IOException {
+    return cluster.add(new TimedReceiver(latency, concurrency));
   }
 
   /** Applies a sink that sends a request for each event of the returned topic. At most once. */
-  public EventTopic newWebhook(WebhookReceiver receiver, int concurrency) throws Exception {
+  public EventTopic newWebhook(TimedReceiver receiver, int concurrency) throws Exception {
     EventTopic notices = cluster.add(new EventTopic(cluster.kafka(), "notices", EventTopic::event));
     cluster.secret("hook", receiver.secret());
     cluster.serve("Sink", "hook", 0, WEBHOOK.formatted(receiver.url(), concurrency));

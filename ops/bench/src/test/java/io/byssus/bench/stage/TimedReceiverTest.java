@@ -13,13 +13,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("integration")
-class WebhookReceiverTest {
+class TimedReceiverTest {
   private static final Duration LATENCY = Duration.ofMillis(20);
 
   @Test
   void theRateIsAtMostConcurrencyDividedByLatencyEvenWithRepeatedRequests() throws Exception {
     var poster = new BarePoster(2);
-    try (var receiver = new WebhookReceiver(LATENCY, 2)) {
+    try (var receiver = new TimedReceiver(LATENCY, 2)) {
       for (int copies : List.of(1, 2)) {
         double rate =
             receiver.perSecond(
@@ -56,10 +56,10 @@ class WebhookReceiverTest {
   }
 
   private static void assertFails(
-      String expected, int concurrency, Function<WebhookReceiver, HttpRequest> request)
+      String expected, int concurrency, Function<TimedReceiver, HttpRequest> request)
       throws Exception {
-    try (var receiver = new WebhookReceiver(LATENCY, concurrency)) {
-      WebhookReceiver.Sender sender =
+    try (var receiver = new TimedReceiver(LATENCY, concurrency)) {
+      TimedReceiver.Sender sender =
           (first, count) -> new BarePoster(1).send(List.of(request.apply(receiver)));
       var failure = assertThrows(IllegalStateException.class, () -> receiver.perSecond(1, sender));
       assertTrue(failure.getMessage().contains(expected), failure::getMessage);

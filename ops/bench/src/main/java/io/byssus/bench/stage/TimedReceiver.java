@@ -27,7 +27,7 @@ import javax.crypto.spec.SecretKeySpec;
  * An HTTP server on loopback that checks webhook requests, and responds after a fixed latency. Each
  * request must be signed and report the creation of the next rows of an {@link EventTopic}.
  */
-public final class WebhookReceiver implements AutoCloseable {
+public final class TimedReceiver implements AutoCloseable {
   private static final String HOST = "127.0.0.1";
   private static final String ALGORITHM = "HmacSHA256";
   private static final int NO_CONTENT = 204;
@@ -62,7 +62,7 @@ public final class WebhookReceiver implements AutoCloseable {
   }
 
   /** Starts listening. More than {@code concurrency} requests in flight fail the measurement. */
-  public WebhookReceiver(Duration latency, int concurrency) throws IOException {
+  public TimedReceiver(Duration latency, int concurrency) throws IOException {
     this.latency = latency;
     this.concurrency = concurrency;
     new SecureRandom().nextBytes(key);
