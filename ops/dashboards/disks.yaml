@@ -9,7 +9,7 @@ groups:
           severity: warning
         annotations:
           summary: "The {{ $labels.disk }} disk of {{ $labels.instance }} has {{ $value | humanizePercentage }} free"
-          description: "Free space, enlarge the disk or add servers. Run: byssus admin status"
+          description: "Free space, enlarge the disk or add servers. Run: byssus status"
       - alert: ByssusDiskFillingUp
         expr: byssus_disk_full_in_seconds < 6 * 3600
         for: 15m
@@ -25,7 +25,7 @@ groups:
           severity: critical
         annotations:
           summary: "The {{ $labels.disk }} disk of {{ $labels.instance }} is almost full"
-          description: "Free space now; see docs/operations/disks.md. Run: byssus admin status"
+          description: "Free space now; see docs/operations/disks.md. Run: byssus status"
       - alert: ByssusWritesRefusedForDiskSpace
         expr: max(byssus_dispatcher_shards_full) > 0
         for: 1m

@@ -8,7 +8,7 @@ groups:
           severity: critical
         annotations:
           summary: "The replica of shard {{ $labels.shard }} on {{ $labels.instance }} has halted and needs an operator"
-          description: "For the reason and the remedy, run: byssus admin status"
+          description: "For the reason and the remedy, run: byssus status"
       - alert: ByssusFilesDamaged
         expr: sum by (instance) (increase(byssus_storage_damages_total[1h])) > 0 or sum by (instance) (byssus_storage_damages_total unless byssus_storage_damages_total offset 1h) > 0
         labels:
@@ -23,7 +23,7 @@ groups:
           severity: critical
         annotations:
           summary: "The replica of shard {{ $labels.shard }} on {{ $labels.instance }} has a damaged file and is not being rebuilt"
-          description: "For the reason and the remedy, run: byssus admin status"
+          description: "For the reason and the remedy, run: byssus status"
       - alert: ByssusReplicaOld
         expr: max by (instance, shard) (byssus_replica_age_seconds) > 60
         for: 5m
@@ -39,7 +39,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $value }} shards have fewer live replicas than the replication factor"
-          description: "To see which servers are down, run: byssus admin status"
+          description: "To see which servers are down, run: byssus status"
       - alert: ByssusNoLeader
         expr: sum(byssus_control_leader) != 1
         for: 1m
@@ -100,7 +100,7 @@ groups:
           severity: warning
         annotations:
           summary: "Writes keep failing with {{ $labels.reason }}"
-          description: "See docs/reference/errors.md, and run: byssus admin status"
+          description: "See docs/reference/errors.md, and run: byssus status"
       - alert: ByssusUnreadResponses
         expr: byssus_grpc_resting_bytes / byssus_grpc_resting_limit_bytes > 0.8
         for: 5m
@@ -118,7 +118,7 @@ groups:
           severity: critical
         annotations:
           summary: "No replayer runs {{ $value }} definitions; cause: {{ $labels.cause }}"
-          description: "Their results are not updated. For their names and what they wait for, run: byssus admin status"
+          description: "Their results are not updated. For their names and what they wait for, run: byssus status"
       - alert: ByssusDefinitionPartsFailed
         expr: byssus_replayer_parts_failed > 0
         for: 10m
@@ -144,7 +144,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $value }} shards have replicas with different data"
-          description: "For the shards and servers, run: byssus admin status"
+          description: "For the shards and servers, run: byssus status"
       - alert: ByssusComparisonIncomplete
         expr: max(byssus_compare_incomplete_shards) > 0
         for: 26h
@@ -172,7 +172,7 @@ groups:
           severity: critical
         annotations:
           summary: "No complete backup has begun in the last 12 hours"
-          description: "A restore would lose all writes since the last backup. For the cause, run: byssus admin status"
+          description: "A restore would lose all writes since the last backup. For the cause, run: byssus status"
       - alert: ByssusSnapshotsFailing
         expr: sum(increase(byssus_backup_snapshot_failures_total[15m])) > 0
         for: 30m
@@ -180,7 +180,7 @@ groups:
           severity: warning
         annotations:
           summary: "Uploads of shard snapshots keep failing"
-          description: "Backups cannot complete. For the shards and the error, run: byssus admin status"
+          description: "Backups cannot complete. For the shards and the error, run: byssus status"
       - alert: ByssusSnapshotsDamaged
         expr: max(byssus_backup_damaged_shards) > 0
         for: 5m
@@ -188,7 +188,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $value }} shards have a snapshot with a missing or damaged object"
-          description: "Check the store's settings and lifecycle rules. For the objects, run: byssus admin status"
+          description: "Check the store's settings and lifecycle rules. For the objects, run: byssus status"
       - alert: ByssusLogFloorStuck
         expr: max(byssus_log_floor_held_seconds) > 3600
         for: 5m
@@ -196,7 +196,7 @@ groups:
           severity: warning
         annotations:
           summary: "The trimming of a shard's log has been held back for {{ $value | humanizeDuration }}"
-          description: "The log is growing. To see what holds it, run: byssus admin status"
+          description: "The log is growing. To see what holds it, run: byssus status"
       - alert: ByssusLogTrimFailing
         expr: max(byssus_log_trim_failing) > 0
         for: 15m
@@ -204,7 +204,7 @@ groups:
           severity: warning
         annotations:
           summary: "The control plane cannot trim the log"
-          description: "Check Kafka and the control plane's ACLs. For the error, run: byssus admin status"
+          description: "Check Kafka and the control plane's ACLs. For the error, run: byssus status"
       # Also add a fixed limit that suits the brokers' disks.
       - alert: ByssusLogGrowing
         expr: max(byssus_log_size_bytes) > 10e9 and max(byssus_log_size_bytes) > 2 * max(byssus_log_size_bytes offset 2d)
@@ -213,7 +213,7 @@ groups:
           severity: warning
         annotations:
           summary: "The log has doubled in two days, to {{ $value | humanize1024 }}B per copy"
-          description: "Check the brokers' free disk space. To see whether the log is being trimmed, run: byssus admin status"
+          description: "Check the brokers' free disk space. To see whether the log is being trimmed, run: byssus status"
       - alert: ByssusDefinitionsFrozen
         expr: max(byssus_replayer_generations{state="frozen"}) > 0
         for: 1h

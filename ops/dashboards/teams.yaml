@@ -17,4 +17,4 @@ groups:
           severity: warning
         annotations:
           summary: "Namespace {{ $labels.name }} uses {{ $value | humanizePercentage }} of its storage quota"
-          description: "Delete records, or raise the quota with: byssus admin namespaces quota {{ $labels.name }}"
+          description: "Delete records, or raise the quota with: byssus namespaces quota {{ $labels.name }}"

@@ -20,7 +20,7 @@ export function ShardGrid({ placement: { nodes, shards }, selected, selectable }
   const [turnedTo, turnTo] = useState({ page: 0, selected: /** @type {number | undefined} */ (undefined) });
   if (!shards.some((shard) => shard.replicas.length > 0)) {
     return html`<${Card} title="Shards">
-      <${Empty} title="No shard is placed yet" command="byssus admin status">The first placement waits until the expected servers are up.<//>
+      <${Empty} title="No shard is placed yet" command="byssus status">The first placement waits until the expected servers are up.<//>
     <//>`;
   }
   const page =

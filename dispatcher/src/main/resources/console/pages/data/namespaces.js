@@ -45,7 +45,7 @@ export function Namespaces({ query }) {
     <${Filter} label="Filter by name" />`;
   const empty = nameContains
     ? html`<${Empty} title="No namespace matches the filter" />`
-    : html`<${Empty} title="No namespaces yet" command="byssus admin namespaces create readings">
+    : html`<${Empty} title="No namespaces yet" command="byssus namespaces create readings">
         A namespace is a table of records. This list shows those that you may describe.
       <//>`;
 

@@ -50,7 +50,7 @@ export function Settings({ name, namespace: { spec, quota, namespaceId, createdM
         ]} />
         ${usage.error && html`<${Notice} tone="warn">${usage.error.message}<//>`}
         <p class="muted">One unit is 4 KiB read or 1 KiB written.${!quota && ' To measure usage without throttling, run:'}</p>
-        ${!quota && html`<${Command} text="byssus admin namespaces quota ${name} --units 5000 --count-only" />`}
+        ${!quota && html`<${Command} text="byssus namespaces quota ${name} --units 5000 --count-only" />`}
       </div>
     <//>
   </div>`;

@@ -44,7 +44,7 @@ export function Tail({ name, namespace, owner, query }) {
     ${
       namespace.servedAs
         ? html`<${Empty} title="This namespace has no stream of changes">A definition writes it, and does not retain its changes.<//>`
-        : html`<${Empty} title="This namespace does not retain its changes" command="byssus admin namespaces update ${name} --change-retention 1h">
+        : html`<${Empty} title="This namespace does not retain its changes" command="byssus namespaces update ${name} --change-retention 1h">
             A live tail needs a change retention.
           <//>`
     }

@@ -264,7 +264,7 @@ public final class NamespaceLoad implements AutoCloseable {
       if (!switched && client.reads().calls().now() - end >= 0) {
         throw failure(
             ErrorCode.DEADLINE_PASSED,
-            "namespace '%s' was not replaced within %d s, because %s; see 'byssus admin status'"
+            "namespace '%s' was not replaced within %d s, because %s; see 'byssus status'"
                 .formatted(namespace, timeout.toSeconds(), progress.getWaitingFor()));
       }
       waiting.accept(response.hasWork() ? response.getWork().getStep() : progress.getWaitingFor());

@@ -97,7 +97,7 @@ public final class FullNamespaces {
               + shard
               + " accepts no more data, because the disk is nearly full or failing on "
               + String.join(", ", servers)
-              + "; reads and deletes continue. Free space or add servers ('byssus admin status')",
+              + "; reads and deletes continue. Free space or add servers ('byssus status')",
           List.of(),
           Map.of(
               GrpcErrors.RETRY_AFTER_MS,
@@ -120,7 +120,7 @@ public final class FullNamespaces {
               + rules.getName()
               + "' holds "
               + held
-              + " bytes, more than its quota: delete records, or raise the quota ('byssus admin"
+              + " bytes, more than its quota: delete records, or raise the quota ('byssus"
               + " namespaces quota')",
           List.of(),
           Map.of(

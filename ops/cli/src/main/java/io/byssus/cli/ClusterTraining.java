@@ -94,7 +94,7 @@ public final class ClusterTraining {
             .build(),
         STEP_TIMEOUT);
     cluster.awaitReady(STEP_TIMEOUT);
-    run("admin namespaces create carts --change-retention 1h", "");
+    run("namespaces create carts --change-retention 1h", "");
     run("kv put carts ann {\"count\":1} --applied", "");
     run("kv get carts ann", "");
     run("kv scan carts ann", "");

@@ -205,7 +205,7 @@ class CommandLineTest {
   void aWriteToAMissingNamespaceNamesTheCommandThatCreatesIt() {
     assertExit(3, run("kv", "put", "namespace-not-found", "k", "v"));
     assertTrue(
-        errors().contains("create it with: byssus admin namespaces create namespace-not-found"),
+        errors().contains("create it with: byssus namespaces create namespace-not-found"),
         this::errors);
   }
 

@@ -107,7 +107,7 @@ class ImportCommandTest {
   void aMissingNamespaceIsAnsweredByTheCommandThatCreatesIt() throws IOException {
     command.expect(3, store.address(), "import", "--namespace", "places", file("t.csv", "id\n1\n"));
     assertEquals(
-        "byssus: there is no namespace places; create it with: byssus admin namespaces create"
+        "byssus: there is no namespace places; create it with: byssus namespaces create"
             + " places",
         errors(1));
   }

@@ -115,7 +115,7 @@ final class ConsoleDemo {
 
     screen.print("");
     screen.print("Console:       " + console + "/");
-    screen.print("Command line:  byssus admin status --endpoint " + dispatchers.get(0));
+    screen.print("Command line:  byssus status --endpoint " + dispatchers.get(0));
     screen.print("");
     screen.print("Look at the namespace carts, the view films and the user user-17.");
     screen.print("Press Ctrl-C to stop the cluster and remove its files.");

@@ -133,7 +133,7 @@ final class NamespaceSourceTest {
     admin.admin().createNamespace("plans");
     admin.namespace("plans").put(Key.of("old"), "1");
     apply("ChangeSource", "plans", "namespace: plans, partitions: 1").accept(admin);
-    awaitStatus("plans", "byssus admin namespaces update plans --change-retention");
+    awaitStatus("plans", "byssus namespaces update plans --change-retention");
     admin.admin().updateNamespace(retained("plans"));
     apply("Sink", "backup", "from: plans, namespaces: {}").accept(admin);
     await(() -> assertEquals(Set.of(Key.of("old")), keys("backup-plans")));

@@ -14,7 +14,7 @@ record StepFailure(Reason reason, String error) {
       new StepFailure(
           Reason.FENCED,
           "nothing runs, because another cluster owns this cluster's outside objects; see 'byssus"
-              + " admin status'");
+              + " status'");
 
   static StepFailure of(Throwable failure) {
     if (failure instanceof TakeOverRequiredException) {

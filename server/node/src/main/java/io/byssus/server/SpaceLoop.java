@@ -32,7 +32,7 @@ final class SpaceLoop implements AutoCloseable {
 
   private static final String STALLED =
       "the replica has stopped before the end of the log, so recent deletions may have freed"
-          + " nothing; 'byssus admin status' shows the cause";
+          + " nothing; 'byssus status' shows the cause";
   private static final Duration INTERVAL = Duration.ofSeconds(10);
   private static final Duration BUSY_INTERVAL = Duration.ofMillis(200);
 

@@ -66,7 +66,7 @@ public final class ChangeReader {
     if (window == null) {
       throw new ByssusException(
           ErrorCode.CHANGES_NOT_RETAINED,
-          ("namespace '%s' does not retain its changes; run 'byssus admin namespaces update %<s"
+          ("namespace '%s' does not retain its changes; run 'byssus namespaces update %<s"
                   + " --change-retention TIME'")
               .formatted(request.getNamespace()));
     }

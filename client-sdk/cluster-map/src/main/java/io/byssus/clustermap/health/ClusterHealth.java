@@ -297,7 +297,7 @@ public final class ClusterHealth {
         found(
             Severity.NOTE,
             "backups were not checked: " + e.getMessage(),
-            "check again with 'byssus admin status'");
+            "check again with 'byssus status'");
       }
       return Optional.empty();
     }

@@ -63,7 +63,7 @@ public final class DefinitionHealth {
       String problem = "definitions were not checked: " + e.getMessage();
       return e.code() == ErrorCode.NOT_SUPPORTED
           ? List.of()
-          : List.of(finding(Severity.NOTE, problem, "check again with 'byssus admin status'"));
+          : List.of(finding(Severity.NOTE, problem, "check again with 'byssus status'"));
     }
     // Every source of a database reports the slots that belong to no known generation.
     Set<String> slots = new HashSet<>();

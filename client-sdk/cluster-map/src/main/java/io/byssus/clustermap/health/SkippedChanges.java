@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 
 /**
  * A period whose changes a definition may have skipped. If a part reports its {@link #warning},
- * {@code admin status} lists it, and no limit on reports omits it.
+ * {@code byssus status} lists it, and no limit on reports omits it.
  *
  * @param fromMs the start of the period; 0 if it is unknown
  * @param toMs the end of the period

@@ -186,7 +186,7 @@ public final class ReplicaSearch {
             damaged
                 ? "every replica of shard "
                     + shard
-                    + " has a damaged file ('byssus admin status' shows whether it is being"
+                    + " has a damaged file ('byssus status' shows whether it is being"
                     + " rebuilt)"
                 : "no replica of shard " + shard + " answered in time");
     Map<String, ByssusException> reasons = new LinkedHashMap<>(failures);

@@ -63,7 +63,7 @@ record NamespaceOverwrite(NamespaceOptions where, RecordColumns columns, long mi
       load.commit(waiting);
     } catch (UnavailableException | DeadlineExceededException e) {
       throw new IllegalStateException(
-          ("the switch was not confirmed; it was made only if 'byssus admin namespaces describe"
+          ("the switch was not confirmed; it was made only if 'byssus namespaces describe"
                   + " %s' shows id %d: %s")
               .formatted(where.namespace(), load.staging().id(), e.getMessage()),
           e);

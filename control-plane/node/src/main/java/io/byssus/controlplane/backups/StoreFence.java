@@ -241,7 +241,7 @@ final class StoreFence implements StoreGuard {
     submit(LineageCommand.newBuilder().setFence(true));
     log.error(
         "Fenced this cluster, because another one has claimed its folder in the store; 'byssus"
-            + " admin status' shows the next step: folder={}",
+            + " status' shows the next step: folder={}",
         claims.folderUrl());
   }
 

@@ -53,7 +53,7 @@ public final class UpgradeTask implements LeaderTask {
   /** Raises the format if that is due. */
   private void step(ClusterImage image) {
     if (turns++ % TURNS_PER_SURVEY == 0) {
-      // Also without an upgrade, so that 'admin status' can name members with unprotected ports.
+      // Also without an upgrade, so that 'byssus status' can name members with unprotected ports.
       survey.releases(image);
     }
     if (image.cluster().isEmpty()

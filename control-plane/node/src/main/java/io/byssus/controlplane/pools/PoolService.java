@@ -104,7 +104,7 @@ public final class PoolService implements BindableService {
       if (!obstacles.isEmpty()) {
         throw new ByssusException(
             ErrorCode.CLUSTER_NOT_READY,
-            "pool %s is not ready to serve: %s. Try again when 'byssus admin status' has no finding about it%s"
+            "pool %s is not ready to serve: %s. Try again when 'byssus status' has no finding about it%s"
                 .formatted(
                     request.getPool(),
                     ShardProblems.text(obstacles),
@@ -127,7 +127,7 @@ public final class PoolService implements BindableService {
       if (!shards.isEmpty()) {
         throw new ByssusException(
             ErrorCode.CLUSTER_NOT_READY,
-            "the serving pool has no ready replica of %s, so pool %s may hold the only usable copy; 'byssus admin status' shows why"
+            "the serving pool has no ready replica of %s, so pool %s may hold the only usable copy; 'byssus status' shows why"
                 .formatted(ShardProblems.names(shards), request.getPool()));
       }
       List<Integer> disputed = readiness(term, state).disputed();

@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
  */
 final class RebuildCheck implements ReplicaCheck {
   private static final String NO_SNAPSHOT =
-      "waiting for a snapshot of another replica ('byssus admin status' shows errors)";
+      "waiting for a snapshot of another replica ('byssus status' shows errors)";
 
   private final LeaderTerm term;
   private final Operation operation;
@@ -170,7 +170,7 @@ final class RebuildCheck implements ReplicaCheck {
         }
       } else if (!setAside) {
         withheld = shortage.isPresent();
-        // The server adds it to the halt reason of a damaged replica, which 'admin status' shows.
+        // The server adds it to the halt reason of a damaged replica, which 'byssus status' shows.
         shortage.ifPresent(why -> response.putWithheldRebuilds(number, HaltAdvice.NO_ROOM + why));
       }
     }

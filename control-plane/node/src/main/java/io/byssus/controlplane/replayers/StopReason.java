@@ -26,7 +26,7 @@ record StopReason(Cause cause, String detail) {
   }
 
   static final StopReason FENCED =
-      new StopReason(Cause.ERROR, "the cluster is fenced; see 'byssus admin status'");
+      new StopReason(Cause.ERROR, "the cluster is fenced; see 'byssus status'");
 
   /**
    * If a generation has a part with one of these roles, that part decides whether the generation

@@ -82,7 +82,7 @@ public final class FileLoadPlanner {
     long bytes = Replacements.acceptsParts(staging) ? uploadedBytes : builtBytes;
     if (image.exceedsByteQuota(staging.getRules().getNamespaceId(), bytes)) {
       return Optional.of(
-          ("its files hold %s, more than the namespace's quota of %s, which 'byssus admin"
+          ("its files hold %s, more than the namespace's quota of %s, which 'byssus"
                   + " namespaces quota' raises")
               .formatted(
                   ByteCount.show(bytes), ByteCount.show(staging.getQuota().getStoredBytes())));

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 /**
  * Finds dispatchers that are down while another one that is up advertises the same address. The
  * pods of a Kubernetes Deployment never reuse a node id, so each crashed pod would otherwise stay
- * in the cluster map and in {@code admin status} forever.
+ * in the cluster map and in {@code byssus status} forever.
  */
 public final class ReplacedDispatchers {
   private ReplacedDispatchers() {}

@@ -128,7 +128,7 @@ final class ServedNames {
             problems.add(
                 "namespace '"
                     + name
-                    + "' exists and belongs to no definition: delete it ('byssus admin namespaces"
+                    + "' exists and belongs to no definition: delete it ('byssus namespaces"
                     + " delete "
                     + name
                     + "'), or use another name in this definition");

@@ -106,7 +106,7 @@ public final class StoreOperations {
     if (state.image().shards().size() < cluster.getShardCount()) {
       throw new ByssusException(
           ErrorCode.CLUSTER_NOT_READY,
-          "the shards are not assigned to servers yet; 'byssus admin status' shows why");
+          "the shards are not assigned to servers yet; 'byssus status' shows why");
     }
     return cluster;
   }

@@ -11,8 +11,8 @@ import picocli.CommandLine.Command;
       "",
       "Initialise a new cluster once, after its processes have started:",
       "  byssus admin init --name shop --expected-servers 6",
-      "  byssus admin namespaces create places",
-      "  byssus admin status",
+      "  byssus namespaces create places",
+      "  byssus status",
       "",
       "Drain a server before you remove it:",
       "  byssus admin drain server-3"

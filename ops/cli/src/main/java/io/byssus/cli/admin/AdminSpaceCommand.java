@@ -63,7 +63,7 @@ final class AdminSpaceCommand extends ClientCommand {
     if (!purgeable.isEmpty()) {
       lines.add("");
       lines.add(
-          "'byssus admin namespaces purge' would free about "
+          "'byssus namespaces purge' would free about "
               + ByteCount.show(SpaceText.total(purgeable)));
     }
     return lines;

@@ -12,7 +12,7 @@ import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code byssus admin status}: is the cluster well, and if not, what is to be done? */
+/** {@code byssus status}: is the cluster well, and if not, what is to be done? */
 @Command(
     name = "status",
     description = {
@@ -22,7 +22,7 @@ import picocli.CommandLine.Mixin;
           + " withholds a table, or if backups or log trimming need an operator. Also shows the"
           + " last backup and the size of the log."
     },
-    footer = {"", "Example:", "  byssus admin status"})
+    footer = {"", "Example:", "  byssus status"})
 public final class AdminStatusCommand extends ClientCommand {
 
   @Mixin private Output output;

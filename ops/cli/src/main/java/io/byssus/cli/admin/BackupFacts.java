@@ -9,7 +9,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The lines of {@code admin status} about the last backup and the log's size. */
+/** The lines of {@code byssus status} about the last backup and the log's size. */
 final class BackupFacts {
   private BackupFacts() {}
 

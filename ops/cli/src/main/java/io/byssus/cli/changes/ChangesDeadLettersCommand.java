@@ -19,7 +19,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code byssus changes dead-letters}: what a sink could not carry. */
+/** {@code byssus dead-letters}: what a sink could not carry. */
 @Command(
     name = "dead-letters",
     description = {

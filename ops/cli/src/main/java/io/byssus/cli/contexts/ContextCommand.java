@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
       "Examples:",
       "  byssus context add prod --endpoint db.example.org:7400 --tls tls/admin",
       "  byssus context use prod",
-      "  byssus admin status --context prod"
+      "  byssus status --context prod"
     },
     subcommands = {
       ContextAddCommand.class,

@@ -10,7 +10,7 @@ import io.byssus.model.ByssusException;
 import java.util.List;
 import picocli.CommandLine.Command;
 
-/** {@code byssus admin namespaces}: the cluster's namespaces. */
+/** {@code byssus namespaces}: the cluster's namespaces. */
 @Command(
     name = "namespaces",
     description = {
@@ -19,9 +19,9 @@ import picocli.CommandLine.Command;
     footer = {
       "",
       "Examples:",
-      "  byssus admin namespaces create places",
-      "  byssus admin namespaces update places --max-versions 5",
-      "  byssus admin namespaces list --json"
+      "  byssus namespaces create places",
+      "  byssus namespaces update places --max-versions 5",
+      "  byssus namespaces list --json"
     },
     subcommands = {
       NamespacesCreateCommand.class,
@@ -68,7 +68,7 @@ public final class NamespacesCommand {
         cause.code(),
         "there is no namespace "
             + name
-            + "; create it with: byssus admin namespaces create "
+            + "; create it with: byssus namespaces create "
             + name,
         cause);
   }
@@ -89,10 +89,10 @@ public final class NamespacesCommand {
                     + other.id()
                     + ", keeps its records until "
                     + other.undeleteUntil().orElseThrow()
-                    + "; to restore it in place of the current namespace, run 'byssus admin"
+                    + "; to restore it in place of the current namespace, run 'byssus"
                     + " namespaces delete "
                     + name
-                    + "' and then 'byssus admin namespaces undelete "
+                    + "' and then 'byssus namespaces undelete "
                     + name
                     + " --id "
                     + other.id()

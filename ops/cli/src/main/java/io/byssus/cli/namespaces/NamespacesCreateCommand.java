@@ -12,7 +12,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code byssus admin namespaces create}. */
+/** {@code byssus namespaces create}. */
 @Command(
     name = "create",
     description = {
@@ -22,9 +22,9 @@ import picocli.CommandLine.Parameters;
     footer = {
       "",
       "Examples:",
-      "  byssus admin namespaces create readings --max-versions 5",
-      "  byssus admin namespaces create sessions --default-ttl 30m",
-      "  byssus admin namespaces create signals --conflict-rule version"
+      "  byssus namespaces create readings --max-versions 5",
+      "  byssus namespaces create sessions --default-ttl 30m",
+      "  byssus namespaces create signals --conflict-rule version"
     })
 final class NamespacesCreateCommand extends ClientCommand {
 

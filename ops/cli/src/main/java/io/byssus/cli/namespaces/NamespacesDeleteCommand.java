@@ -19,7 +19,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code byssus admin namespaces delete}. */
+/** {@code byssus namespaces delete}. */
 @Command(
     name = "delete",
     description = {
@@ -61,7 +61,7 @@ final class NamespacesDeleteCommand extends ClientCommand {
     if (client.admin().deleteNamespace(name).id() != id) {
       throw new ByssusException(
           ErrorCode.NAMESPACE_CHANGED,
-          ("another namespace took the name '%s' meanwhile; it is deleted, but 'byssus admin"
+          ("another namespace took the name '%s' meanwhile; it is deleted, but 'byssus"
                   + " namespaces undelete %1$s' restores it")
               .formatted(name));
     }

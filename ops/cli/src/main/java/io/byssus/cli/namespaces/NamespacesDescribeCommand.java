@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code byssus admin namespaces describe}. */
+/** {@code byssus namespaces describe}. */
 @Command(
     name = "describe",
     description = {

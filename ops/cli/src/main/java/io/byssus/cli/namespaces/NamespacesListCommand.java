@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code byssus admin namespaces list}. */
+/** {@code byssus namespaces list}. */
 @Command(name = "list", description = "Lists the namespaces by name.")
 final class NamespacesListCommand extends ClientCommand {
 

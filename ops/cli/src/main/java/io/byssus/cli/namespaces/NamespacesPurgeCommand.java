@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code byssus admin namespaces purge}. */
+/** {@code byssus namespaces purge}. */
 @Command(
     name = "purge",
     description = {
@@ -30,8 +30,8 @@ import picocli.CommandLine.Parameters;
     footer = {
       "",
       "Examples:",
-      "  byssus admin namespaces purge",
-      "  byssus admin namespaces purge prices --yes"
+      "  byssus namespaces purge",
+      "  byssus namespaces purge prices --yes"
     })
 final class NamespacesPurgeCommand extends ClientCommand {
   @Mixin private Output output;

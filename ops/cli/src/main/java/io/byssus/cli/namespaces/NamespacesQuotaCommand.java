@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code byssus admin namespaces quota}: limits how much may be done with a namespace. */
+/** {@code byssus namespaces quota}: limits how much may be done with a namespace. */
 @Command(
     name = "quota",
     description = {
@@ -35,11 +35,11 @@ import picocli.CommandLine.Parameters;
     footer = {
       "",
       "Examples:",
-      "  byssus admin namespaces quota places --units 5000 --count-only",
-      "  byssus admin namespaces quota places",
-      "  byssus admin namespaces quota places --units 5000",
-      "  byssus admin namespaces quota places --caller token:reports --units 500",
-      "  byssus admin namespaces quota places --units 0 --bytes 0"
+      "  byssus namespaces quota places --units 5000 --count-only",
+      "  byssus namespaces quota places",
+      "  byssus namespaces quota places --units 5000",
+      "  byssus namespaces quota places --caller token:reports --units 500",
+      "  byssus namespaces quota places --units 0 --bytes 0"
     })
 final class NamespacesQuotaCommand extends ClientCommand {
   /** The highest limit that a cluster takes. */

@@ -12,7 +12,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code byssus admin namespaces rollback}. */
+/** {@code byssus namespaces rollback}. */
 @Command(
     name = "rollback",
     description = {
@@ -24,8 +24,8 @@ import picocli.CommandLine.Parameters;
     footer = {
       "",
       "Examples:",
-      "  byssus admin namespaces rollback prices",
-      "  byssus admin namespaces rollback prices --to 12"
+      "  byssus namespaces rollback prices",
+      "  byssus namespaces rollback prices --to 12"
     })
 final class NamespacesRollbackCommand extends ClientCommand {
 
@@ -55,7 +55,7 @@ final class NamespacesRollbackCommand extends ClientCommand {
   }
 
   private String wayBack(NamespaceDescription previous) {
-    return "; until %s, 'byssus admin namespaces rollback %s --to %d' switches to the other one"
+    return "; until %s, 'byssus namespaces rollback %s --to %d' switches to the other one"
         .formatted(
             previous.deleteAt().orElseThrow().truncatedTo(ChronoUnit.SECONDS), name, previous.id());
   }

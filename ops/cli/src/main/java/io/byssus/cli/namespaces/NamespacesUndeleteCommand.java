@@ -10,7 +10,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code byssus admin namespaces undelete}. */
+/** {@code byssus namespaces undelete}. */
 @Command(
     name = "undelete",
     description = {
@@ -22,8 +22,8 @@ import picocli.CommandLine.Parameters;
       "",
       "If several deleted namespaces have this name, the last one deleted is"
           + " restored. To choose another:",
-      "  byssus admin namespaces list --deleted",
-      "  byssus admin namespaces undelete orders --id 12"
+      "  byssus namespaces list --deleted",
+      "  byssus namespaces undelete orders --id 12"
     })
 final class NamespacesUndeleteCommand extends ClientCommand {
 

@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code byssus admin namespaces update}. */
+/** {@code byssus namespaces update}. */
 @Command(
     name = "update",
     description = {
@@ -22,8 +22,8 @@ import picocli.CommandLine.Parameters;
     footer = {
       "",
       "Examples:",
-      "  byssus admin namespaces update readings --max-versions 10",
-      "  byssus admin namespaces update sessions --default-ttl none --read-level bounded:2s"
+      "  byssus namespaces update readings --max-versions 10",
+      "  byssus namespaces update sessions --default-ttl none --read-level bounded:2s"
     })
 final class NamespacesUpdateCommand extends ClientCommand {
 

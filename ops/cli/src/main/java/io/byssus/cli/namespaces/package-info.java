@@ -1,2 +1,2 @@
-/** {@code byssus admin namespaces}. */
+/** {@code byssus namespaces}. */
 package io.byssus.cli.namespaces;

@@ -18,7 +18,7 @@ final class ReplaceOptions {
       names = "--replace",
       description =
           "Replace all records of the namespace atomically, once the whole input is loaded. Exit"
-              + " code 0 only if the namespace was replaced. Undo it with 'byssus admin namespaces"
+              + " code 0 only if the namespace was replaced. Undo it with 'byssus namespaces"
               + " rollback'.")
   private boolean replace;
 

@@ -139,7 +139,7 @@ record ReplaceRun(
     } catch (ByssusClientException e) {
       if (ExitCodes.of(e.code()) == ExitCodes.UNAVAILABLE) {
         err.println(
-            ("the switch was not confirmed; it was made only if 'byssus admin namespaces describe"
+            ("the switch was not confirmed; it was made only if 'byssus namespaces describe"
                     + " %s' shows id %d")
                 .formatted(namespace, load.staging().id()));
       }
@@ -158,7 +158,7 @@ record ReplaceRun(
                     .flatMap(NamespaceDescription::deleteAt)
                     .map(
                         until ->
-                            "; until %s, 'byssus admin namespaces rollback %s' switches back"
+                            "; until %s, 'byssus namespaces rollback %s' switches back"
                                 .formatted(until.truncatedTo(ChronoUnit.SECONDS), namespace))
                     .orElse("")));
   }

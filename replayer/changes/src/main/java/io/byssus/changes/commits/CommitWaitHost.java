@@ -120,7 +120,7 @@ public final class CommitWaitHost implements AutoCloseable {
     if (callers.get() >= MAX_CALLERS) {
       throw new ByssusException(
           ErrorCode.OVERLOADED,
-          "%d callers are waiting for commits on this dispatcher, which is the limit; check 'byssus admin status' for a change source that is behind"
+          "%d callers are waiting for commits on this dispatcher, which is the limit; check 'byssus status' for a change source that is behind"
               .formatted(MAX_CALLERS));
     }
     var target = new Target(namespace.getRules().getNamespaceId(), commits.sources());

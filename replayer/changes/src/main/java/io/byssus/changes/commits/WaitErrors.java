@@ -74,7 +74,7 @@ final class WaitErrors {
         && !caller.may(Permission.MANAGE_CLUSTER)) {
       return new ByssusException(
           known.code(),
-          "failed to wait for the commits; retry, or check 'byssus admin status'. The cause is"
+          "failed to wait for the commits; retry, or check 'byssus status'. The cause is"
               + " shown only with the permission 'manage cluster'");
     }
     return failure;

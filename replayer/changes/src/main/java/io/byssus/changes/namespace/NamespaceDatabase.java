@@ -74,8 +74,8 @@ public final class NamespaceDatabase implements Database {
     } catch (NamespaceNotFoundException e) {
       // The error says whether the namespace can be undeleted. A new one would empty the mirrors.
       return Optional.of(
-          ("%s; run 'byssus admin namespaces undelete %s' if it was deleted by mistake, or create"
-                  + " it with: byssus admin namespaces create %2$s --change-retention 24h")
+          ("%s; run 'byssus namespaces undelete %s' if it was deleted by mistake, or create"
+                  + " it with: byssus namespaces create %2$s --change-retention 24h")
               .formatted(e.getMessage(), name));
     } catch (ByssusClientException e) {
       return Optional.of("failed to describe namespace '" + name + "': " + e.getMessage());
@@ -89,7 +89,7 @@ public final class NamespaceDatabase implements Database {
     }
     if (found.settings().changeRetention().isEmpty()) {
       return Optional.of(
-          ("namespace '%s' does not retain its changes; run: byssus admin namespaces update %s"
+          ("namespace '%s' does not retain its changes; run: byssus namespaces update %s"
                   + " --change-retention 24h")
               .formatted(name, name));
     }

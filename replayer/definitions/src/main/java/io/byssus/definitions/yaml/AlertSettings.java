@@ -32,7 +32,7 @@ public final class AlertSettings {
             KEY,
             block -> {
               block.about(
-                  "limits whose breach 'admin status', the console and the alert rules report");
+                  "limits whose breach 'byssus status', the console and the alert rules report");
               Map<String, Long> limits = new TreeMap<>();
               kind.alerts()
                   .forEach(
