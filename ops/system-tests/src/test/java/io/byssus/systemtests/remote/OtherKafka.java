@@ -17,9 +17,11 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.concurrent.Callable;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
@@ -47,6 +49,9 @@ final class OtherKafka implements AutoCloseable {
   private final int mutualPort;
   private final KafkaClients direct;
   private final Topics topics;
+  private final Path logs;
+  private final Callable<AutoCloseable> brokerStart;
+  private AutoCloseable runningBroker;
 
   OtherKafka(Path folder) throws Exception {
     certificate = TestCertificate.create(folder, "ip:127.0.0.1");
@@ -63,8 +68,15 @@ final class OtherKafka implements AutoCloseable {
     Map<String, String> settings = KafkaNodeSettings.broker(folder.resolve("broker"), broker);
     secure(settings, broker.login());
     String id = Uuid.randomUuid().toString();
-    start(folder, KafkaNodeSettings.controller(folder.resolve("controller"), List.of(broker)), id);
-    start(folder, settings, id);
+    parts.push(
+        start(
+            folder,
+            KafkaNodeSettings.controller(folder.resolve("controller"), List.of(broker)),
+            id));
+    logs = Path.of(settings.get("log.dirs"));
+    brokerStart = () -> start(folder, settings, id);
+    runningBroker = brokerStart.call();
+    parts.push(() -> runningBroker.close());
     direct = new KafkaClients("127.0.0.1:" + client);
     topics = direct.topics("other");
     parts.push(topics);
@@ -104,14 +116,30 @@ final class OtherKafka implements AutoCloseable {
     settings.put("auto.create.topics.enable", "true");
   }
 
-  private void start(Path folder, Map<String, String> settings, String id) throws IOException {
+  private static AutoCloseable start(Path folder, Map<String, String> settings, String id)
+      throws IOException {
     var properties = new Properties();
     properties.putAll(settings);
     Path file = folder.resolve(settings.get("process.roles") + ".properties");
     try (var out = Files.newOutputStream(file)) {
       properties.store(out, null);
     }
-    parts.push(KafkaNodeMain.embed(file, id));
+    return KafkaNodeMain.embed(file, id);
+  }
+
+  /**
+   * Restarts the broker without a partition's records, like an unclean election of an empty
+   * replica.
+   */
+  void loseRecords(TopicPartition partition) throws Exception {
+    runningBroker.close();
+    try (var files =
+        Files.newDirectoryStream(logs.resolve(partition.toString()), "{0*,leader-epoch*}")) {
+      for (Path file : files) {
+        Files.delete(file);
+      }
+    }
+    runningBroker = brokerStart.call();
   }
 
   /** Writes the files of the manual's example, {@code web-key.pem} and {@code web-plain}. */

@@ -262,6 +262,23 @@ final class RemoteTopicsTest {
   }
 
   @Test
+  void aLogThatWasTruncatedAndHasGrownAgainIsReadFromWhereItDiverges() throws Exception {
+    create("cut", 1);
+    send("cut", 0, "ada", 3);
+    copy("cut", other.address(), LOGIN);
+    awaitCount("cut", "ada", 3);
+    client.definitions().pause(SOURCE, "cut");
+    awaitStatus("Signal", "cut", "KafkaSource cut is behind, because it is paused");
+
+    other.loseRecords(new TopicPartition("cut", 0));
+    send("cut", 0, "bob", 5);
+    client.definitions().resume(SOURCE, "cut");
+    awaitCount("cut", "bob", 5);
+    awaitStatus("Signal", "cut", "lost offsets 0 to 2 of cut/cut-0 after they were copied");
+    assertEquals(3, values("cut", "ada").size());
+  }
+
+  @Test
   void aCopyThatLacksOldEventsDoesNotReplaceAMirrorAndADeletedCopyStopsNoOther() {
     create("orders", 1);
     create("retired", 1);

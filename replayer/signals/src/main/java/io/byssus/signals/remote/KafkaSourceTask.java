@@ -32,6 +32,7 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.LogTruncationException;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -239,7 +240,7 @@ public final class KafkaSourceTask extends SourceTask {
   }
 
   private void fetch() throws InterruptedException {
-    Map<TopicPartition, Long> positions = new HashMap<>();
+    Map<TopicPartition, OffsetAndMetadata> positions = new HashMap<>();
     copies.forEach(
         (topic, copy) ->
             positions.putAll(problems.containsKey(topic) ? Map.of() : copy.positions()));
@@ -251,9 +252,7 @@ public final class KafkaSourceTask extends SourceTask {
       ConsumerRecords<byte[], byte[]> records = reader.poll(positions);
       if (areUnchanged(records.nextOffsets().keySet())) {
         records.forEach(event -> copies.get(event.topic()).add(event));
-        records
-            .nextOffsets()
-            .forEach((at, next) -> copies.get(at.topic()).fetched(at, next.offset()));
+        records.nextOffsets().forEach((at, next) -> copies.get(at.topic()).fetched(at, next));
         events += records.count();
       }
       pauses.reset();
@@ -298,9 +297,10 @@ public final class KafkaSourceTask extends SourceTask {
     if (areUnchanged(partitions)) {
       for (TopicPartition partition : partitions) {
         TopicCopy copy = copies.get(partition.topic());
-        long position = copy.positions().get(partition);
+        long position = copy.positions().get(partition).offset();
         long next = Math.max(starts.get(partition), Math.min(position, ends.get(partition)));
-        if (next != position) {
+        // The same position would fail the comparison of leader epochs again.
+        if (next != position || missing instanceof LogTruncationException) {
           copy.skipTo(partition, next);
         }
       }

@@ -11,6 +11,7 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidTopicException;
@@ -90,11 +91,12 @@ final class RemoteReader implements AutoCloseable {
   }
 
   /**
-   * Fetches records.
+   * Fetches records. The consumer compares the positions' leader epochs with the brokers' logs, and
+   * throws a {@code LogTruncationException} if a log no longer ends or continues there.
    *
    * @param positions used if they have other partitions than before, or after {@link #rewind}
    */
-  ConsumerRecords<byte[], byte[]> poll(Map<TopicPartition, Long> positions) {
+  ConsumerRecords<byte[], byte[]> poll(Map<TopicPartition, OffsetAndMetadata> positions) {
     if (consumer == null || !consumer.assignment().equals(positions.keySet())) {
       rewind();
       consumer = kafka.consumer(clientId, SETTINGS);

@@ -1,6 +1,7 @@
 package io.byssus.signals.remote;
 
 import com.google.common.base.Utf8;
+import com.google.common.collect.Maps;
 import io.byssus.clustermap.health.SkippedChanges;
 import io.byssus.definitions.CopiedTopic;
 import io.byssus.definitions.family.CopyProgress;
@@ -19,6 +20,7 @@ import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicCollection;
 import org.apache.kafka.common.TopicPartition;
@@ -45,6 +47,7 @@ final class TopicCopy {
   private static final String TOPIC_ID = "topicId";
   private static final String COPY_ID = "copyId";
   private static final String OFFSET = "offset";
+  private static final String LEADER_EPOCH = "leaderEpoch";
 
   /** What Kafka adds to a header, at most. */
   private static final int HEADER_OVERHEAD_BYTES = 10;
@@ -53,10 +56,14 @@ final class TopicCopy {
   private final CopiedTopic name;
   private final String copy;
 
-  /** The offsets to read next, and those of them that records have carried. */
-  private final Map<TopicPartition, Long> positions = new HashMap<>();
+  /**
+   * The offsets to read next, and those of them that records have carried. Each has the leader
+   * epoch of the record before it, if that is known: an offset alone stays valid in a log that was
+   * truncated and has grown again.
+   */
+  private final Map<TopicPartition, OffsetAndMetadata> positions = new HashMap<>();
 
-  private final Map<TopicPartition, Long> carried = new HashMap<>();
+  private final Map<TopicPartition, OffsetAndMetadata> carried = new HashMap<>();
 
   /** Empty until the copy exists, and its state is known. */
   private String copyId = "";
@@ -191,7 +198,7 @@ final class TopicCopy {
     new CopyStarts(task.config.local(), task.local, task.config.clusterName(), name)
         .store(local, starts);
     open(local, cluster, topic.topicId().toString());
-    positions.putAll(starts);
+    starts.forEach((partition, start) -> positions.put(partition, new OffsetAndMetadata(start)));
     positions.forEach(this::carry);
     carryState();
   }
@@ -238,22 +245,40 @@ final class TopicCopy {
       Map<Map<String, String>, Map<String, Object>> stored = task.offsets.offsets(added.keySet());
       added.forEach(
           (key, partition) -> {
-            long offset =
-                stored.get(key) == null ? 0 : ((Number) stored.get(key).get(OFFSET)).longValue();
-            positions.put(partition, offset);
-            carried.put(partition, offset);
+            OffsetAndMetadata position =
+                stored.get(key) == null ? new OffsetAndMetadata(0) : decode(stored.get(key));
+            positions.put(partition, position);
+            carried.put(partition, position);
           });
     }
   }
 
+  private static OffsetAndMetadata decode(Map<String, Object> stored) {
+    return new OffsetAndMetadata(
+        ((Number) stored.get(OFFSET)).longValue(),
+        Optional.ofNullable((Number) stored.get(LEADER_EPOCH)).map(Number::intValue),
+        "");
+  }
+
+  private static Map<String, ?> encode(OffsetAndMetadata position) {
+    return position.leaderEpoch().isPresent()
+        ? Map.of(OFFSET, position.offset(), LEADER_EPOCH, position.leaderEpoch().get())
+        : Map.of(OFFSET, position.offset());
+  }
+
   /** The offsets to read next. */
-  Map<TopicPartition, Long> positions() {
+  Map<TopicPartition, OffsetAndMetadata> positions() {
     return positions;
+  }
+
+  private Map<TopicPartition, Long> offsets() {
+    return Maps.transformValues(positions, OffsetAndMetadata::offset);
   }
 
   /** Copies an event, or skips it with a warning if it is too large. */
   void add(ConsumerRecord<byte[], byte[]> event) {
     var partition = new TopicPartition(event.topic(), event.partition());
+    var next = new OffsetAndMetadata(event.offset() + 1, event.leaderEpoch(), "");
     long bytes =
         (long) Math.max(0, event.serializedKeySize()) + Math.max(0, event.serializedValueSize());
     var headers = new ConnectHeaders();
@@ -274,18 +299,18 @@ final class TopicCopy {
                   event.partition(),
                   bytes,
                   CopyConfig.MAX_EVENT_BYTES >> 20));
-      carry(partition, event.offset() + 1);
+      carry(partition, next);
       return;
     }
     headers.add(
         CopiedTopic.OFFSET_HEADER,
         Long.toString(event.offset()).getBytes(StandardCharsets.UTF_8),
         BYTES);
-    carried.put(partition, event.offset() + 1);
+    carried.put(partition, next);
     task.output.accept(
         new SourceRecord(
             positionKey(partition),
-            Map.of(OFFSET, event.offset() + 1),
+            encode(next),
             copy,
             event.partition(),
             BYTES,
@@ -297,13 +322,16 @@ final class TopicCopy {
   }
 
   /** Takes the consumer's position after some events, markers and aborted records. */
-  void fetched(TopicPartition partition, long next) {
+  void fetched(TopicPartition partition, OffsetAndMetadata next) {
     positions.put(partition, next);
   }
 
-  /** Continues at another offset, with a warning, because the partition lacks its position. */
+  /**
+   * Continues at an offset, with a warning, because the partition lacks the record before its
+   * position.
+   */
   void skipTo(TopicPartition partition, long next) {
-    long position = positions.get(partition);
+    long position = positions.get(partition).offset();
     String at = name + "-" + partition.partition();
     if (next > position) {
       warn(
@@ -312,15 +340,16 @@ final class TopicCopy {
                   + " results may be incomplete; raise the topic's retention")
               .formatted(position, next - 1, at));
     } else {
+      String lost = next < position ? "%d to %d".formatted(next, position - 1) : "before " + next;
       warn(
           Cause.TRUNCATED,
-          ("the other Kafka cluster lost offsets %d to %d of %s after they were copied, so newer"
+          ("the other Kafka cluster lost offsets %s of %s after they were copied, so newer"
                   + " events may be missing; check it for unclean leader elections")
-              .formatted(next, position - 1, at));
+              .formatted(lost, at));
       time = new CopyTime(time.asOfMs());
     }
-    positions.put(partition, next);
-    carry(partition, next);
+    positions.put(partition, new OffsetAndMetadata(next));
+    carry(partition, positions.get(partition));
   }
 
   private void warn(Cause cause, String reason) {
@@ -331,9 +360,9 @@ final class TopicCopy {
   }
 
   /** Stores a position that no event has carried, or the expiry of a marker would be a gap. */
-  private void carry(TopicPartition partition, long offset) {
-    if (!Objects.equals(carried.put(partition, offset), offset)) {
-      carry(positionKey(partition), Map.of(OFFSET, offset));
+  private void carry(TopicPartition partition, OffsetAndMetadata position) {
+    if (!Objects.equals(carried.put(partition, position), position)) {
+      carry(positionKey(partition), encode(position));
     }
   }
 
@@ -372,12 +401,12 @@ final class TopicCopy {
   /** Returns whether the time has advanced. Call it only if all output is committed. */
   boolean advance() {
     long beforeMs = time.asOfMs();
-    time.advance(positions);
+    time.advance(offsets());
     return time.asOfMs() > beforeMs;
   }
 
   long lag() {
-    return time.lag(positions);
+    return time.lag(offsets());
   }
 
   /** The progress, with a reason why the topic is not read; that may be empty. */
