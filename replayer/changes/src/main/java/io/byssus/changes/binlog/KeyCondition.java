@@ -2,7 +2,9 @@ package io.byssus.changes.binlog;
 
 import io.byssus.changes.columns.ColumnTypes;
 import io.byssus.changes.columns.Options;
+import io.byssus.tables.flow.RowQuery.Collations;
 import io.byssus.tables.mysql.MySqlType;
+import io.byssus.tables.origin.Collation;
 import io.debezium.relational.Column;
 import io.debezium.relational.Table;
 import java.math.BigDecimal;
@@ -13,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.stream.Collectors;
@@ -58,6 +61,12 @@ record KeyCondition(String sql, List<Object> arguments) {
    * @param keys the texts of the key's columns each; of its first ones, where there are fewer
    */
   static KeyCondition of(List<Part> parts, Collection<List<String>> keys) {
+    return of(parts, keys, Map.of());
+  }
+
+  /** As {@link #of(List, Collection)}, but compares the named columns under given collations. */
+  static KeyCondition of(
+      List<Part> parts, Collection<List<String>> keys, Map<String, Collations> collations) {
     List<Object> arguments = new ArrayList<>();
     StringJoiner any = new StringJoiner(" OR ", " WHERE ", "");
     for (List<String> key : keys) {
@@ -65,8 +74,11 @@ record KeyCondition(String sql, List<Object> arguments) {
       List<Object> values = new ArrayList<>();
       try {
         for (int i = 0; i < key.size(); i++) {
-          all.add(quoted(parts.get(i)) + " = ?");
-          values.add(argument(parts.get(i), key.get(i)));
+          Part part = parts.get(i);
+          for (String test : equalities(quoted(part), collations.get(part.name()), key.get(i))) {
+            all.add(test);
+            values.add(argument(part, key.get(i)));
+          }
         }
       } catch (IllegalArgumentException | IndexOutOfBoundsException | ArithmeticException e) {
         continue;
@@ -75,6 +87,39 @@ record KeyCondition(String sql, List<Object> arguments) {
       arguments.addAll(values);
     }
     return arguments.isEmpty() ? NONE : new KeyCondition(any.toString(), arguments);
+  }
+
+  /**
+   * The conditions under which a column equals a text, each with one question mark. The text is
+   * converted, because the server rejects one that the column's character set cannot hold.
+   *
+   * @param collations null for the server's own comparison
+   */
+  private static List<String> equalities(String column, Collations collations, String text) {
+    if (collations == null) {
+      return List.of(column + " = ?");
+    }
+    Collation declared = collations.declared();
+    Collation compared = collations.compared();
+    String indexed = column + " = " + converted("?", declared);
+    if (compared.name().equals(declared.name())) {
+      return List.of(indexed);
+    }
+    String exact = converted(column, compared) + " = " + converted("?", compared);
+    // The collations of utf8mb3 and utf8mb4 with one name differ only in other characters.
+    boolean narrows =
+        compared.name().equals(declared.name().replaceFirst("^utf8(mb3)?_", "utf8mb4_"))
+            && text.chars().allMatch(c -> !Character.isSurrogate((char) c));
+    return narrows || compared.equals(Collation.EXACT) || compared.distinguishesAllOf(declared)
+        ? List.of(indexed, exact)
+        : List.of(exact);
+  }
+
+  private static String converted(String value, Collation collation) {
+    return collation.equals(Collation.EXACT)
+        ? "CAST(CONVERT(%s USING utf8mb4) AS BINARY)".formatted(value)
+        : "CONVERT(%s USING %s) COLLATE `%s`"
+            .formatted(value, collation.charset(), collation.name());
   }
 
   /**

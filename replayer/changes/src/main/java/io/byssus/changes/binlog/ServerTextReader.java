@@ -175,7 +175,10 @@ final class ServerTextReader implements TableReader {
       return false;
     }
     KeyCondition selected =
-        KeyCondition.of(query.columns().stream().map(visible::get).toList(), query.values());
+        KeyCondition.of(
+            query.columns().stream().map(visible::get).toList(),
+            query.values(),
+            query.collations());
     var order = new StringJoiner(", ", " ORDER BY ", "").setEmptyValue("");
     query.orderBy().forEach(name -> order.add(quoted(name) + (query.descending() ? " DESC" : "")));
     read(

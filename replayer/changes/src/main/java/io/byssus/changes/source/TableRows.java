@@ -164,7 +164,7 @@ public final class TableRows implements SourceRows, RowLookup {
     try {
       if (query.columns().isEmpty()) {
         reader.after(List.of(), query.limit(), found);
-      } else if (query.columns().equals(keyNames())) {
+      } else if (query.columns().equals(keyNames()) && query.collations().isEmpty()) {
         reader.withKeys(query.values(), found);
       } else {
         return reader.matching(query, found);

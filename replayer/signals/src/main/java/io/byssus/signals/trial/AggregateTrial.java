@@ -129,12 +129,8 @@ public final class AggregateTrial {
     var row = types.input(spec.inputTables().get(0)).row();
     var named = ByteString.copyFrom(JsonValues.write(Map.of(column.group(1), key)));
     List<String> columns = List.of(column.group(1));
-    return new RowQuery(
-        columns,
-        TrialRows.texts(named, columns, row).stream().toList(),
-        List.of(),
-        false,
-        TrialRows.MAX_ROWS + 1);
+    return RowQuery.of(
+        columns, TrialRows.texts(named, columns, row).stream().toList(), TrialRows.MAX_ROWS + 1);
   }
 
   private void addResult(

@@ -9,8 +9,13 @@ import io.byssus.tables.RowKey;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.TableRecord;
 import io.byssus.tables.flow.RowQuery;
+import io.byssus.tables.flow.RowQuery.Collations;
+import io.byssus.tables.origin.Collation;
+import io.byssus.tables.origin.Column;
+import io.byssus.tables.origin.ColumnType;
 import io.byssus.tables.trial.TrialRows;
 import io.byssus.tables.types.Values;
+import io.byssus.views.pipeline.Comparison;
 import io.byssus.views.pipeline.JoinKey;
 import io.byssus.views.pipeline.RowId;
 import io.byssus.views.pipeline.RowIndexer;
@@ -24,6 +29,7 @@ import io.byssus.views.spec.ViewTable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -71,7 +77,7 @@ final class TrialMirror {
             .toList();
     return values.isEmpty()
         ? Map.of()
-        : read(catalog.spec().root(), new RowQuery(columns, values, List.of(), false, keys.size()));
+        : read(catalog.spec().root(), RowQuery.of(columns, values, keys.size()));
   }
 
   /** Reads the first root rows. */
@@ -88,7 +94,8 @@ final class TrialMirror {
       ViewTable above, Collection<ByteString> rows, List<ViewJoin> joins, Iterator<JoinKey> keys)
       throws IOException {
     for (ViewJoin join : joins) {
-      List<String> named = keys.next().references();
+      JoinKey key = keys.next();
+      List<String> named = key.references();
       List<String> referenced =
           named.isEmpty()
               ? primaryKey(join.many() ? above : join.table()).subList(0, join.by().size())
@@ -101,14 +108,45 @@ final class TrialMirror {
               .flatMap(texts -> Stream.of(texts, asValuesOf(join.table(), lower, texts)))
               .distinct()
               .toList();
+      Map<String, Collations> collations = collations(join.table(), lower, key);
       List<String> order = sourceOrder(join);
       Map<RowKey, ByteString> found = new LinkedHashMap<>();
       for (List<List<String>> some :
           Lists.partition(values, order.isEmpty() ? VALUES_PER_QUERY : 1)) {
-        found.putAll(related(join, lower, some, order));
+        found.putAll(related(join, lower, some, collations, order));
       }
       join(join.table(), found.values(), join.joins(), keys);
     }
+  }
+
+  /** A column's own collation can match fewer rows than the join, or fill a limit with others. */
+  private Map<String, Collations> collations(ViewTable table, List<String> columns, JoinKey key) {
+    Map<String, Collations> collations = new HashMap<>();
+    for (int i = 0; i < columns.size(); i++) {
+      Collation compared = collation(key.comparisons().get(i));
+      catalog
+          .tables()
+          .get(table)
+          .column(columns.get(i))
+          .filter(TrialMirror::isCollated)
+          .ifPresent(
+              column ->
+                  collations.put(column.name(), new Collations(column.collation(), compared)));
+    }
+    return collations;
+  }
+
+  private static boolean isCollated(Column column) {
+    return column.type().kind() == ColumnType.Kind.TEXT
+        && !List.of(Collation.NONE, Collation.EXACT).contains(column.collation());
+  }
+
+  private static Collation collation(Comparison comparison) {
+    return switch (comparison.kind()) {
+      case COLLATED -> new Collation(comparison.collation(), false);
+      case PADDED -> new Collation("utf8mb4_bin", true);
+      case EXACT, BYTES, NUMBER -> Collation.EXACT;
+    };
   }
 
   /** Writes numbers as the columns do, because a database may not accept 7.00 for an integer. */
@@ -120,17 +158,23 @@ final class TrialMirror {
 
   /** Reads at least those rows with some values that a join keeps. */
   private Map<RowKey, ByteString> related(
-      ViewJoin join, List<String> columns, List<List<String>> values, List<String> order)
+      ViewJoin join,
+      List<String> columns,
+      List<List<String>> values,
+      Map<String, Collations> collations,
+      List<String> order)
       throws IOException {
     if (!order.isEmpty()) {
-      var query = new RowQuery(columns, values, order, join.descending(), join.limit() + TIES);
+      var query =
+          new RowQuery(columns, values, collations, order, join.descending(), join.limit() + TIES);
       Map<RowKey, ByteString> first = read(join.table(), query);
       if (first.size() != query.limit() || !mayLackTies(join, order, first.values())) {
         return first;
       }
     }
     return read(
-        join.table(), new RowQuery(columns, values, List.of(), false, TrialRows.MAX_ROWS + 1));
+        join.table(),
+        new RowQuery(columns, values, collations, List.of(), false, TrialRows.MAX_ROWS + 1));
   }
 
   /** Whether the database has chosen among rows that tie at the list's limit, in its own order. */
