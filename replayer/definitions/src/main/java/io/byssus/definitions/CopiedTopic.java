@@ -1,6 +1,10 @@
 package io.byssus.definitions;
 
+import com.google.common.primitives.Longs;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.Headers;
 
 /**
  * A topic of another Kafka cluster that a source copies. Definitions name it {@code SOURCE/TOPIC}.
@@ -18,6 +22,13 @@ public record CopiedTopic(String source, String topic) {
 
   /** The header in which a copied event has its offset on the other cluster, in decimal. */
   public static final String OFFSET_HEADER = "byssus.offset";
+
+  /** A copied event's offset on the other cluster; empty if its headers have none. */
+  public static Optional<Long> originalOffset(Headers headers) {
+    return Optional.ofNullable(headers.lastHeader(OFFSET_HEADER))
+        .map(Header::value)
+        .map(text -> Longs.tryParse(new String(text, StandardCharsets.UTF_8)));
+  }
 
   /** Reads {@code SOURCE/TOPIC}; empty for a topic of this cluster, whose name has no slash. */
   public static Optional<CopiedTopic> parse(String name) {

@@ -316,6 +316,38 @@ final class RemoteTopicsTest {
   }
 
   @Test
+  void aCopyThatHasAGapOrLagsDoesNotReplaceAMirror() {
+    String settings = "user: kafka.key, time: kafka.timestamp, partitions: 1, topic: ";
+    try (Topics topics = local().topics("local")) {
+      topics.create("complete", 1, Map.of());
+    }
+    send(local(), "complete", 0, "ada", 3, 0);
+    apply("Signal", "gaps", settings + "complete");
+    create("whole", 1);
+    send("whole", 0, "ada", 1);
+    // As after compaction, the copy begins at offset 0 and lacks a later one.
+    create("thinned", 1);
+    send("thinned", 0, "ada", 1);
+    send(other.direct(), "thinned", 0, "ada", 1, 9_000_000);
+    send("thinned", 0, "ada", 1);
+    awaitCount("gaps", "ada", 3);
+
+    applySource("gaps", other.address(), LOGIN + ", topics: [whole, thinned]");
+    apply("Signal", "gaps", settings + "gaps/thinned");
+    awaitStatus("Signal", "gaps", "may have removed events from the topic gaps/thinned");
+    assertEquals(3, values("gaps", "ada").size());
+
+    client.definitions().pause(SOURCE, "gaps");
+    awaitStatus("Signal", "gaps", "KafkaSource gaps is behind, because it is paused");
+    send("whole", 0, "ada", 3);
+    apply("Signal", "gaps", settings + "gaps/whole");
+    awaitStatus("Signal", "gaps", "does not copy topic whole");
+    await().during(Duration.ofSeconds(8)).until(() -> values("gaps", "ada").size() == 3);
+    client.definitions().resume(SOURCE, "gaps");
+    awaitCount("gaps", "ada", 4);
+  }
+
+  @Test
   void wrongSettingsAreNamedAndAnotherClusterMustBeConfirmed() {
     create("moved", 1);
     send("moved", 0, "ada", 2);

@@ -5,7 +5,6 @@ import io.byssus.client.definitions.DefinitionDescription;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.runtime.kafka.Topics;
-import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.topology.SignalPlan;
 import io.byssus.tables.flow.FlowBarrier;
 import io.byssus.tables.flow.FlowContext;
@@ -29,6 +28,7 @@ final class FirstLoadCheck {
   private final ReplayerContext context;
   private volatile String refusal = "";
   private Optional<FlowBarrier> barrier = Optional.empty();
+  private long barrierMs;
   private long recheckAt = System.nanoTime();
 
   FirstLoadCheck(SignalNames names, Map<DefinitionName, Integer> inputs, ReplayerContext context) {
@@ -47,8 +47,12 @@ final class FirstLoadCheck {
     return refusal;
   }
 
-  /** Checks once, without waiting. */
-  boolean passes(SignalPlan plan, Inheritance inheritance, Topics topics)
+  /**
+   * Checks once, without waiting.
+   *
+   * @param timeMs the time of the generation's {@link SignalClock}
+   */
+  boolean passes(SignalPlan plan, Inheritance inheritance, Topics topics, long timeMs)
       throws ExecutionException, InterruptedException {
     if (System.nanoTime() - recheckAt < 0) {
       return false;
@@ -57,12 +61,19 @@ final class FirstLoadCheck {
       var flow = FlowContext.of(context, topics);
       var stages = new SignalStages(flow).own(names, plan.spec(), plan.retraction(), inputs);
       barrier = Optional.of(new FlowBarrier(flow, CLOCK, stages));
+      barrierMs = timeMs;
     }
     try {
       if (!barrier.get().step()) {
         return false;
       }
-      refusal = inheritance.inherits() ? "" : findRefusal(plan.spec(), topics).orElse("");
+      Optional<LostEvents> lost = inheritance.inherits() ? Optional.empty() : lostEvents(topics);
+      if (lost.isPresent() && lost.get().awaitsCopy(plan.spec(), barrierMs)) {
+        restart();
+        refusal = "";
+      } else {
+        refusal = lost.flatMap(events -> events.refusal(plan.spec())).orElse("");
+      }
     } catch (ByssusClientException e) {
       refusal =
           "failed to check whether this generation is missing events, so it does not serve reads"
@@ -70,16 +81,15 @@ final class FirstLoadCheck {
               + e.getMessage();
     }
     recheckAt = System.nanoTime() + RECHECK_NANOS;
-    return refusal.isEmpty();
+    return refusal.isEmpty() && barrier.isPresent();
   }
 
-  private Optional<String> findRefusal(EventSpec spec, Topics topics) {
+  private Optional<LostEvents> lostEvents(Topics topics) {
     DefinitionDescription definition =
         context.client().definitions().get(names.definition().kind(), names.definition().name());
     return definition
         .serving()
         .filter(serving -> serving.number() != names.generation())
-        .map(serving -> new LostEvents(topics, context, CLOCK, definition, serving, inputs))
-        .flatMap(lost -> lost.refusal(spec));
+        .map(serving -> new LostEvents(topics, context, CLOCK, definition, serving, inputs));
   }
 }

@@ -2,6 +2,7 @@ package io.byssus.signals.run;
 
 import io.byssus.client.definitions.DefinitionDescription;
 import io.byssus.client.definitions.GenerationDescription;
+import io.byssus.definitions.CopiedTopic;
 import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.ReplayerContext;
@@ -23,6 +24,7 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -88,6 +90,21 @@ final class LostEvents {
                     + " has results computed from the missing events, so the new generation would"
                     + " be incomplete. Set 'partial: true' to accept that. If the source is a"
                     + " topic, you can instead list files that contain those events in 'history'");
+  }
+
+  /**
+   * Whether a copy that replaces another source may still lack events that the served results have.
+   *
+   * @param timeMs the time up to which the new generation has processed all events
+   */
+  boolean awaitsCopy(EventSpec spec, long timeMs) {
+    if (timeMs >= appliedMs || spec.sources().stream().allMatch(one -> one.copied().isEmpty())) {
+      return false;
+    }
+    EventSpec served = (EventSpec) Definitions.readStored(serving.yaml(), kind);
+    return spec.sources().stream()
+        .filter(source -> source.copied().isPresent() && !isAdded(source, spec, served))
+        .anyMatch(source -> served.sources().stream().noneMatch(old -> isSame(old, source)));
   }
 
   /** History files count as complete, unless the serving generation needed more than the same. */
@@ -219,9 +236,9 @@ final class LostEvents {
     if (needed.areDeleted(topic, keptMs, hasTopics)) {
       return Optional.of("the topic " + topic + " has lost its oldest events");
     }
-    if (needsEventsBeforeCopy(source, served, keptMs)) {
-      return Optional.of(
-          "the topic " + source.topic() + " had lost its oldest events before it was copied");
+    Optional<String> uncopied = copyLoss(source, served, keptMs);
+    if (uncopied.isPresent()) {
+      return uncopied;
     }
     if (source.input().isPresent()) {
       return source
@@ -251,15 +268,42 @@ final class LostEvents {
         : Optional.empty();
   }
 
-  /** Results that were computed from the same copy, without a history, have no earlier event. */
-  private boolean needsEventsBeforeCopy(EventSource source, EventSpec served, long keptMs) {
-    return served.sources().stream()
-            .noneMatch(old -> isSame(old, source) && old.history().isEmpty())
-        && source
-            .copied()
-            .map(of -> new CopyStarts(context.kafka(), topics, context.clusterName(), of))
-            .filter(starts -> needed.precede(starts, keptMs))
-            .isPresent();
+  /** Results that were computed from the same copy, without a history, have no other event. */
+  private Optional<String> copyLoss(EventSource source, EventSpec served, long keptMs) {
+    if (source.copied().isEmpty()
+        || served.sources().stream()
+            .anyMatch(old -> isSame(old, source) && old.history().isEmpty())) {
+      return Optional.empty();
+    }
+    CopiedTopic of = source.copied().get();
+    if (needed.precede(
+        new CopyStarts(context.kafka(), topics, context.clusterName(), of), keptMs)) {
+      return Optional.of("the topic " + of + " had lost its oldest events before it was copied");
+    }
+    return hasOriginalGap(of.copy(context.clusterName()), keptMs)
+        ? Optional.of(
+            "compaction or retention may have removed events from the topic "
+                + of
+                + " before they were copied (its offsets have gaps, which transactions also cause)")
+        : Optional.empty();
+  }
+
+  /**
+   * Whether a copy lacks an original offset before a record that is newer than {@code keptMs}. The
+   * source's login need not have the right to read the other topic's cleanup policy.
+   */
+  private boolean hasOriginalGap(String copy, long keptMs) {
+    Map<Integer, Long> last = new HashMap<>();
+    try (var reader = new TopicReader(context.kafka(), copy + ".gaps")) {
+      return !reader.scanAll(
+          topics.partitions(copy),
+          record -> {
+            long expected = last.getOrDefault(record.partition(), -1L) + 1;
+            long offset = CopiedTopic.originalOffset(record.headers()).orElse(expected);
+            last.put(record.partition(), offset);
+            return offset <= expected || record.timestamp() <= keptMs;
+          });
+    }
   }
 
   /**

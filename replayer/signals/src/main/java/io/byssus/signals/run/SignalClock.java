@@ -26,7 +26,7 @@ record SignalClock(TopicClock time, FlowTopics topics) {
   }
 
   /** Why a copy keeps the first load from ending; empty if none does. */
-  String obstacle() {
-    return time.begun() ? "" : topics.obstacle();
+  String obstacle(boolean loading) {
+    return time.begun() && !loading ? "" : topics.obstacle();
   }
 }

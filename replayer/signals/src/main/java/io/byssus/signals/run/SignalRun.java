@@ -230,7 +230,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
       }
       loading = !sink.ready();
       if (clock.isPresent() && step(clock.get().time()) && !markedComplete && loading) {
-        markComplete();
+        markComplete(clock.get().time().earliest());
       }
       clock.ifPresent(known -> eraser.reached(streams, known.time().earliest()));
     } catch (ExecutionException | KafkaException e) {
@@ -268,9 +268,9 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
     return time.begun();
   }
 
-  private void markComplete() throws ExecutionException, InterruptedException {
+  private void markComplete(long timeMs) throws ExecutionException, InterruptedException {
     // Without events the clock passes before the application runs, which would serve with an error.
-    if (loop.problem().isEmpty() && firstLoad.passes(plan, inheritance, topics)) {
+    if (loop.problem().isEmpty() && firstLoad.passes(plan, inheritance, topics, timeMs)) {
       epochs
           .loop()
           .ifPresentOrElse(
@@ -299,7 +299,9 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
         StreamsLoop.part("events", Role.INPUT, problem)
             .setError(problem.isEmpty() ? firstLoad.refusal() : problem)
             .setProgress(
-                progress.isEmpty() ? clock.map(SignalClock::obstacle).orElse("") : progress)
+                progress.isEmpty()
+                    ? clock.map(known -> known.obstacle(loading)).orElse("")
+                    : progress)
             .setRecords(counts.all())
             .setLagRecords(meters.lag())
             .addAllWarnings(backup.warnings());

@@ -1,9 +1,6 @@
 package io.byssus.signals.topology;
 
-import com.google.common.primitives.Longs;
 import io.byssus.definitions.CopiedTopic;
-import java.nio.charset.StandardCharsets;
-import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.streams.processor.api.RecordMetadata;
@@ -15,12 +12,10 @@ import org.apache.kafka.streams.processor.api.RecordMetadata;
 record OriginalPlace(String topic, int partition, long offset) implements RecordMetadata {
   /** Keeps the given place if the record has no offset in its headers. */
   static RecordMetadata of(CopiedTopic topic, RecordMetadata copy, Headers headers) {
-    Header header = headers.lastHeader(CopiedTopic.OFFSET_HEADER);
-    Long offset =
-        header == null || header.value() == null
-            ? null
-            : Longs.tryParse(new String(header.value(), StandardCharsets.UTF_8));
-    return offset == null ? copy : new OriginalPlace(topic.toString(), copy.partition(), offset);
+    return CopiedTopic.originalOffset(headers)
+        .<RecordMetadata>map(
+            offset -> new OriginalPlace(topic.toString(), copy.partition(), offset))
+        .orElse(copy);
   }
 
   /** The event's own headers. Another step may still read the given ones. */
