@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import com.google.protobuf.NullValue;
 import io.byssus.expressions.CelExpression;
 import io.byssus.expressions.CostBudget;
 import io.byssus.expressions.CostLimitException;
@@ -15,6 +16,7 @@ import io.byssus.model.ByssusException;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableRecord.TooLarge;
 import io.byssus.tables.types.TableType;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -60,7 +62,7 @@ final class DocumentFilter {
     } catch (IllegalArgumentException e) {
       throw ByssusException.invalid(PARAMS, "must be a JSON object, but " + e.getMessage());
     }
-    ValueType times = timesIn(parameters, text).orElse(ValueType.Row.UNTYPED);
+    ValueType times = timesIn(List.of(parameters), text).orElse(ValueType.Row.UNTYPED);
     Compiled compiled =
         COMPILED
             .asMap()
@@ -75,29 +77,45 @@ final class DocumentFilter {
   }
 
   /**
-   * The type of a parameter's times, which compare as literals do; empty if it has none. Fields
-   * that the filter does not name are omitted, which bounds the size of a cached type.
+   * The common type of these values' times, which compare as literals do; empty if they have none.
+   * A null fits every type. Fields that the filter does not name are omitted, which bounds the size
+   * of a cached type.
    */
-  private static Optional<ValueType> timesIn(Object value, String filter) {
-    if (value instanceof Map<?, ?> object) {
+  private static Optional<ValueType> timesIn(List<?> values, String filter) {
+    List<?> present = values.stream().filter(value -> !(value instanceof NullValue)).toList();
+    if (present.isEmpty()) {
+      return Optional.empty();
+    }
+    if (present.stream().allMatch(Map.class::isInstance)) {
+      Map<String, List<Object>> columns = new TreeMap<>();
+      for (Object object : present) {
+        ((Map<?, ?>) object)
+            .forEach(
+                (name, field) ->
+                    columns.computeIfAbsent(name.toString(), any -> new ArrayList<>()).add(field));
+      }
       Map<String, ValueType> fields = new TreeMap<>();
-      object.forEach(
-          (name, field) -> {
-            if (filter.contains(name.toString())) {
-              timesIn(field, filter).ifPresent(type -> fields.put(name.toString(), type));
+      columns.forEach(
+          (name, column) -> {
+            if (filter.contains(name)) {
+              timesIn(column, filter).ifPresent(type -> fields.put(name, type));
             }
           });
       return fields.isEmpty() ? Optional.empty() : Optional.of(new ValueType.Row(fields));
     }
-    if (value instanceof List<?> items) {
-      var types = items.stream().map(item -> timesIn(item, filter)).distinct().toList();
-      return types.size() == 1 ? types.get(0).map(ValueType.ListOf::new) : Optional.empty();
+    if (present.stream().allMatch(List.class::isInstance)) {
+      List<?> items = present.stream().flatMap(list -> ((List<?>) list).stream()).toList();
+      return timesIn(items, filter).map(ValueType.ListOf::new);
     }
-    boolean time =
-        value instanceof String text
-            && !text.chars().allMatch(Character::isDigit)
-            && TimeOrder.of(text).isPresent();
-    return time ? Optional.of(ValueType.TIMESTAMP) : Optional.empty();
+    return present.stream().allMatch(DocumentFilter::isTime)
+        ? Optional.of(ValueType.TIMESTAMP)
+        : Optional.empty();
+  }
+
+  private static boolean isTime(Object value) {
+    return value instanceof String text
+        && !text.chars().allMatch(Character::isDigit)
+        && TimeOrder.of(text).isPresent();
   }
 
   private static Compiled compile(Source source) {

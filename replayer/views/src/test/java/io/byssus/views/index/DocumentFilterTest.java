@@ -27,6 +27,8 @@ final class DocumentFilterTest {
           doc.at > params.times[0] | {"times": ["2026-05-01T09:00:00-02:00"]} | false
           params.times.exists(t, doc.at == t) | {"times": ["2026-05-01T12:00:00+02:00"]} | true
           doc.at in params.times | {"times": ["2026-05-01T12:00:00+02:00"]} | true
+          doc.at in params.times | {"times": [null, "2026-05-01T12:00:00+02:00"]} | true
+          params.spans.exists(s, s.end != null && doc.at > s.end) | {"spans": [{"end": null}, {"end": "2026-05-01T11:00:00+02:00"}]} | true
           doc.at in ['2026-05-01 10:00:00'] | {} | true
           """)
   void aTimeParameterComparesAsATimeAtAnyDepth(String filter, String params, boolean holds) {
