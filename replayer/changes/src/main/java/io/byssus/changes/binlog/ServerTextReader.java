@@ -61,11 +61,19 @@ final class ServerTextReader implements TableReader {
   private boolean mysql;
   private String table;
 
+  /** Zero for no limit. */
+  private int timeoutSeconds;
+
   /** The predicates test {@code DATABASE.TABLE.COLUMN}. */
   ServerTextReader(Connector connector, Predicate<String> excluded, Predicate<String> masked) {
     this.connector = connector;
     this.excluded = excluded;
     this.masked = masked;
+  }
+
+  @Override
+  public void setTimeout(int seconds) {
+    timeoutSeconds = seconds;
   }
 
   @Override
@@ -152,7 +160,7 @@ final class ServerTextReader implements TableReader {
   @Override
   public void after(List<String> last, int limit, BiConsumer<List<String>, byte[]> rows)
       throws DatabaseException {
-    read(KeyCondition.after(keyParts, last, limit), columns, 0, rows);
+    read(KeyCondition.after(keyParts, last, limit), columns, rows);
   }
 
   @Override
@@ -184,7 +192,6 @@ final class ServerTextReader implements TableReader {
     read(
         new KeyCondition(selected.sql() + order + " LIMIT " + query.limit(), selected.arguments()),
         columns,
-        RowQuery.TIMEOUT_SECONDS,
         rows);
     return true;
   }
@@ -195,15 +202,12 @@ final class ServerTextReader implements TableReader {
       BiConsumer<List<String>, byte[]> rows)
       throws DatabaseException {
     for (List<List<String>> some : Iterables.partition(keys, KEYS_PER_STATEMENT)) {
-      read(KeyCondition.of(keyParts, some), fields, 0, rows);
+      read(KeyCondition.of(keyParts, some), fields, rows);
     }
   }
 
   private void read(
-      KeyCondition condition,
-      List<ServerTextColumn> fields,
-      int timeoutSeconds,
-      BiConsumer<List<String>, byte[]> rows)
+      KeyCondition condition, List<ServerTextColumn> fields, BiConsumer<List<String>, byte[]> rows)
       throws DatabaseException {
     String select =
         Stream.concat(key.stream(), fields.stream())

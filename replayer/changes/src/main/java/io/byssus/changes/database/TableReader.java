@@ -49,6 +49,9 @@ public interface TableReader extends AutoCloseable {
     return false;
   }
 
+  /** Limits the time of each later query, if a locked table could otherwise block it. */
+  default void setTimeout(int seconds) {}
+
   /** Reports which of these keys have a row. */
   void keys(Collection<List<String>> keys, Consumer<List<String>> present) throws DatabaseException;
 

@@ -83,8 +83,10 @@ public final class TableRows implements SourceRows, RowLookup {
     Database database = database(source, spec, context);
     Optional<TableSelection> hiding =
         database.selection().filter(all -> !all.masked().isEmpty() || !all.leftOut().isEmpty());
+    TableReader reader = database.reader();
+    reader.setTimeout(RowQuery.TIMEOUT_SECONDS);
     if (hiding.isEmpty()) {
-      return new TableRows(database.reader(), Optional.empty());
+      return new TableRows(reader, Optional.empty());
     }
     ChangeTopics names = ChangeTopics.of(context.clusterName(), source, generation);
     Map<String, ?> history =
@@ -96,8 +98,7 @@ public final class TableRows implements SourceRows, RowLookup {
                         ("ChangeSource %s hides columns, so its rows are read only after capture"
                                 + " has started; see 'byssus describe'")
                             .formatted(source)));
-    return new TableRows(
-        database.reader(), Optional.of(new HiddenColumnGuard(hiding.get(), history)));
+    return new TableRows(reader, Optional.of(new HiddenColumnGuard(hiding.get(), history)));
   }
 
   private static Database database(String source, ChangeSourceSpec spec, ReplayerContext context) {
