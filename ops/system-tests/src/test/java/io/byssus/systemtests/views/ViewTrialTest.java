@@ -152,6 +152,12 @@ final class ViewTrialTest {
         attempt(views, "views try --name pg 1").expect(2, "failed to read public.marks");
       }
 
+      try (Connection migration = maria.connect();
+          Statement statement = migration.createStatement()) {
+        statement.execute("LOCK TABLES shop.orders WRITE");
+        attempt(views, "views try --name maria 1").expect(2, "failed to read shop.orders");
+      }
+
       // These trials do not wait until capture has noticed the renames.
       postgres.execute("ALTER TABLE people RENAME pin TO code");
       requireRefused(attempt(views, "views try --name pg 1"), "is withheld");
@@ -306,11 +312,19 @@ final class ViewTrialTest {
           table: public.orders, joins: [{name: view, one: View/pg, by: id},
           {name: big, one: Segment/big, by: id}, {name: marks, many: public.marks, by: order_id,
            limit: 1, joins: [{name: person, one: public.people, by: judge}]}]}}
+        --- {apiVersion: byssus/v1, kind: View, metadata: {name: nested}, spec: {from: pg,
+          table: public.orders, joins: [{name: newest, many: public.orders,
+          by: placed, references: placed, descending: true, limit: 2, joins: [{name: items,
+          many: public.items, by: order_id}]}, {name: others, many: public.orders, by: placed,
+          references: placed, where: row.id != 1, joins: [{name: items, many: public.items,
+          by: order_id}]}]}}
         """;
     List<Trial> trials =
         List.of(
             trial(views, "copy", keys),
             trial(views, "whole", keys),
+            // The joins omit order 1, whose items exceed the limit of a trial.
+            trial(views, "nested", keys),
             trial(views, "sorted", List.of()));
     command(0, views, "apply --wait");
     trials.forEach(this::requireServed);

@@ -1,6 +1,8 @@
 package io.byssus.views.pipeline;
 
+import com.google.protobuf.ByteString;
 import io.byssus.tables.RowKey;
+import io.byssus.views.spec.ViewJoin;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,12 +28,27 @@ public final class DocumentBuilder {
   private final RowStore store;
   private final RowReader reader;
   private final DocumentTemplate template;
+  private final Optional<RowLoader> loader;
 
   /** So many documents fit into memory, as it seems. */
   private int atOnce = FIRST_AT_ONCE;
 
-  /** Computes documents of a view. */
+  /** Fills a store that does not have all rows. */
+  @FunctionalInterface
+  public interface RowLoader {
+    /** Stores the rows that a join adds to these rows of its parent table. */
+    void load(ViewJoin join, List<ByteString> parents);
+  }
+
+  /** Computes documents of a view from a store that has all rows. */
   public DocumentBuilder(ViewPlan plan, RowStore store, DocumentTemplate template) {
+    this(plan, store, template, Optional.empty());
+  }
+
+  /** Computes documents of a view, and calls the loader before each join. */
+  public DocumentBuilder(
+      ViewPlan plan, RowStore store, DocumentTemplate template, Optional<RowLoader> loader) {
+    this.loader = loader;
     this.plan = plan;
     this.store = store;
     this.reader = new RowReader(store);
@@ -58,7 +75,11 @@ public final class DocumentBuilder {
       List<RowKey> some = all.subList(next, Math.min(all.size(), next + atOnce));
       JoinedRows rows =
           new JoinedRows(
-              plan, store, reader, some.size() == 1 ? MOST_MEBIBYTES_OF_ONE << 20 : MOST_BYTES);
+              plan,
+              store,
+              reader,
+              loader,
+              some.size() == 1 ? MOST_MEBIBYTES_OF_ONE << 20 : MOST_BYTES);
       Optional<Map<RowKey, Map<String, Object>>> found = rows.read(some);
       if (found.isEmpty() && some.size() == 1) {
         String why =

@@ -1,6 +1,8 @@
 package io.byssus.views.pipeline;
 
+import com.google.protobuf.ByteString;
 import io.byssus.tables.RowKey;
+import io.byssus.views.pipeline.DocumentBuilder.RowLoader;
 import io.byssus.views.pipeline.RowStore.Referring;
 import io.byssus.views.pipeline.RowStore.StoredRow;
 import io.byssus.views.spec.ViewJoin;
@@ -28,6 +30,7 @@ final class JoinedRows {
   private final RowStore store;
   private final long mostBytes;
   private final RowReader reader;
+  private final Optional<RowLoader> loader;
   private long readBytes;
 
   /** A row counts here each time that it stands in a document. */
@@ -66,7 +69,9 @@ final class JoinedRows {
   /**
    * @param mostBytes more are not read
    */
-  JoinedRows(ViewPlan plan, RowStore store, RowReader reader, long mostBytes) {
+  JoinedRows(
+      ViewPlan plan, RowStore store, RowReader reader, Optional<RowLoader> loader, long mostBytes) {
+    this.loader = loader;
     this.reader = reader;
     this.plan = plan;
     this.store = store;
@@ -88,6 +93,9 @@ final class JoinedRows {
       }
     }
     while (!level.isEmpty() && bytes() <= mostBytes) {
+      if (loader.isPresent()) {
+        load(level, loader.get());
+      }
       level = join(level);
     }
     weighted.forEach(row -> row.keySet().removeIf(Comparison::isWeightField));
@@ -114,6 +122,16 @@ final class JoinedRows {
       weighted.add(row);
     }
     return row;
+  }
+
+  private void load(List<Place> level, RowLoader source) {
+    Map<JoinNode, List<ByteString>> parents = new LinkedHashMap<>();
+    for (Place place : level) {
+      parents
+          .computeIfAbsent(place.node, node -> new ArrayList<>())
+          .add(stored.get(place.id).json().orElseThrow());
+    }
+    parents.forEach((above, rows) -> above.joins().forEach(node -> source.load(node.join(), rows)));
   }
 
   /** Joins rows to those of a level; returns those that have joins themselves. */

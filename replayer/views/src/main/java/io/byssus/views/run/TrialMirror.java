@@ -27,20 +27,24 @@ import io.byssus.views.pipeline.ViewPlan;
 import io.byssus.views.spec.ViewJoin;
 import io.byssus.views.spec.ViewTable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Mirrors in memory the rows that some documents need. It follows the joins in the sources only to
- * find those rows; the view's own indexer and builder then join, filter and order them.
+ * Mirrors in memory the rows that some documents need. The view's own builder joins, filters and
+ * orders them, and requests nested joins only for the rows that a filter and a limit have kept.
  */
 final class TrialMirror {
   private static final int VALUES_PER_QUERY = 100;
@@ -55,12 +59,26 @@ final class TrialMirror {
   private final RowStore store = new MemoryRows();
   private final RowIndexer indexer;
 
+  /** By identity, because equal joins can have different parents. */
+  private final Map<ViewJoin, JoinState> joins = new IdentityHashMap<>();
+
+  /** The parent table and key of a join, and the values whose rows are already mirrored. */
+  private record JoinState(ViewTable above, JoinKey key, Set<List<String>> loaded) {}
+
   TrialMirror(ViewCatalog catalog, ViewPlan plan, TrialRows source, RowWeigher weigher) {
     this.catalog = catalog;
     this.plan = plan;
     this.source = source;
     this.weigher = weigher;
     this.indexer = new RowIndexer(plan, store, documents -> {}, TrialRows.MAX_ROWS);
+    addJoins(catalog.spec().root(), catalog.spec().joins(), plan.layout().joins().iterator());
+  }
+
+  private void addJoins(ViewTable above, List<ViewJoin> declared, Iterator<JoinKey> keys) {
+    for (ViewJoin join : declared) {
+      joins.put(join, new JoinState(above, keys.next(), new HashSet<>()));
+      addJoins(join.table(), join.joins(), keys);
+    }
   }
 
   RowStore store() {
@@ -85,37 +103,31 @@ final class TrialMirror {
     return read(catalog.spec().root(), RowQuery.first(limit));
   }
 
-  /** Reads everything that is joined to root rows. */
-  void join(Collection<ByteString> roots) throws IOException {
-    join(catalog.spec().root(), roots, catalog.spec().joins(), plan.layout().joins().iterator());
-  }
-
-  private void join(
-      ViewTable above, Collection<ByteString> rows, List<ViewJoin> joins, Iterator<JoinKey> keys)
-      throws IOException {
-    for (ViewJoin join : joins) {
-      JoinKey key = keys.next();
-      List<String> named = key.references();
-      List<String> referenced =
-          named.isEmpty()
-              ? primaryKey(join.many() ? above : join.table()).subList(0, join.by().size())
-              : named;
-      List<String> upper = join.many() ? referenced : join.by();
-      List<String> lower = join.many() ? join.by() : referenced;
-      List<List<String>> values =
-          rows.stream()
-              .flatMap(row -> TrialRows.texts(row, upper, type(above)).stream())
-              .flatMap(texts -> Stream.of(texts, asValuesOf(join.table(), lower, texts)))
-              .distinct()
-              .toList();
-      Map<String, Collations> collations = collations(join.table(), lower, key);
-      List<String> order = sourceOrder(join);
-      Map<RowKey, ByteString> found = new LinkedHashMap<>();
+  /** Reads the rows that a join adds to these parents, unless it has already read them. */
+  void load(ViewJoin join, List<ByteString> parents) {
+    JoinState state = joins.get(join);
+    List<String> named = state.key.references();
+    List<String> referenced =
+        named.isEmpty()
+            ? primaryKey(join.many() ? state.above : join.table()).subList(0, join.by().size())
+            : named;
+    List<String> upper = join.many() ? referenced : join.by();
+    List<String> lower = join.many() ? join.by() : referenced;
+    List<List<String>> values =
+        parents.stream()
+            .flatMap(row -> TrialRows.texts(row, upper, type(state.above)).stream())
+            .flatMap(texts -> Stream.of(texts, asValuesOf(join.table(), lower, texts)))
+            .filter(state.loaded::add)
+            .toList();
+    Map<String, Collations> collations = collations(join.table(), lower, state.key);
+    List<String> order = sourceOrder(join);
+    try {
       for (List<List<String>> some :
           Lists.partition(values, order.isEmpty() ? VALUES_PER_QUERY : 1)) {
-        found.putAll(related(join, lower, some, collations, order));
+        readRelated(join, lower, some, collations, order);
       }
-      join(join.table(), found.values(), join.joins(), keys);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
@@ -157,7 +169,7 @@ final class TrialMirror {
   }
 
   /** Reads at least those rows with some values that a join keeps. */
-  private Map<RowKey, ByteString> related(
+  private void readRelated(
       ViewJoin join,
       List<String> columns,
       List<List<String>> values,
@@ -169,10 +181,10 @@ final class TrialMirror {
           new RowQuery(columns, values, collations, order, join.descending(), join.limit() + TIES);
       Map<RowKey, ByteString> first = read(join.table(), query);
       if (first.size() != query.limit() || !mayLackTies(join, order, first.values())) {
-        return first;
+        return;
       }
     }
-    return read(
+    read(
         join.table(),
         new RowQuery(columns, values, collations, List.of(), false, TrialRows.MAX_ROWS + 1));
   }

@@ -21,6 +21,7 @@ import io.byssus.views.pipeline.ViewLayout;
 import io.byssus.views.pipeline.ViewPlan;
 import io.byssus.views.spec.ViewSpec;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -56,7 +57,7 @@ public final class ViewTrial {
     this.indexes = indexes;
     this.plan = plan;
     this.mirror = mirror;
-    this.builder = new DocumentBuilder(plan, mirror.store(), template);
+    this.builder = new DocumentBuilder(plan, mirror.store(), template, Optional.of(mirror::load));
     template.reportTo(failures::add);
   }
 
@@ -94,20 +95,22 @@ public final class ViewTrial {
           .addAllWarnings(catalog.warnings(layout))
           .addAllWarnings(rows.warnings())
           .build();
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
     }
   }
 
   private void build(List<RowKey> keys) throws IOException {
     Map<RowKey, ByteString> roots = mirror.roots(keys);
-    join(roots.values());
+    join(roots.keySet());
     for (RowKey key : keys) {
       add(build(key, Optional.ofNullable(roots.get(key))));
     }
   }
 
   /** Reads the rows of several documents together, because each change of table costs queries. */
-  private void join(Collection<ByteString> roots) throws IOException {
-    mirror.join(roots.stream().filter(plan::selects).toList());
+  private void join(Collection<RowKey> roots) {
+    builder.build(roots, discarded -> {});
   }
 
   private void sample() throws IOException {
@@ -124,7 +127,7 @@ public final class ViewTrial {
             joined += plan.selects(root.getValue()) ? 1 : 0;
           }
         }
-        join(batch.values());
+        join(batch.keySet());
         for (var root : batch.entrySet()) {
           TrialResult.Builder result = build(root.getKey(), Optional.of(root.getValue()));
           if (result.getBytes() > 0 || result.getFailuresCount() > 0) {
