@@ -371,7 +371,9 @@ public final class Section {
         values.add(value);
       }
     }
-    return found(key, asked, sequence, List.copyOf(values), values);
+    // A rule about the whole list does not apply to what remains of it.
+    boolean whole = values.size() == sequence.getValue().size();
+    return found(key, asked, sequence, whole ? List.copyOf(values) : null, values);
   }
 
   <T> Setting<T> found(String key, SettingSchema asked, Node node, T value, T standIn) {

@@ -38,7 +38,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.InterruptException;
-import org.apache.kafka.common.errors.SaslAuthenticationException;
+import org.apache.kafka.common.errors.SslAuthenticationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.connect.source.SourceRecord;
@@ -318,14 +318,14 @@ public final class KafkaSourceTask extends SourceTask {
     probeAt = System.nanoTime() + pauses.nextNanos();
   }
 
-  private static String reason(KafkaException error) {
+  static String reason(KafkaException error) {
     for (Throwable cause : Throwables.getCausalChain(error)) {
       if (cause instanceof AuthenticationException) {
         return "Kafka rejected the login: "
             + cause.getMessage()
-            + (cause instanceof SaslAuthenticationException
-                ? "; check 'sasl' and the password file"
-                : "; check 'tls' and 'clientKeyFile'");
+            + (cause instanceof SslAuthenticationException
+                ? "; check 'tls' and 'clientKeyFile'"
+                : "; check 'sasl' and the password file");
       }
       if (cause instanceof TimeoutException) {
         return error.getMessage()

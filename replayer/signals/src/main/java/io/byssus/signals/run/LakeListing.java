@@ -86,7 +86,8 @@ record LakeListing(
     if (OTHER_FORMAT.matcher(file.address()).matches()) {
       throw new IllegalStateException(
           file.address()
-              + " has an unsupported format or codec; select the files of 'history' with *");
+              + " has an unsupported format or codec; 'history' reads Parquet and JSON Lines."
+              + " Convert the file, or select the others with *");
     }
     return file;
   }

@@ -15,6 +15,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.IllegalSaslStateException;
+import org.apache.kafka.common.errors.SaslAuthenticationException;
+import org.apache.kafka.common.errors.SslAuthenticationException;
+import org.apache.kafka.common.errors.UnsupportedSaslMechanismException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -69,6 +73,32 @@ class CopyRulesTest {
     assertEquals(
         Map.of("topic: SOURCE/TOPIC", 5),
         AggregateSpec.KIND.settingFormats(Definitions.readStored(yaml, AggregateSpec.KIND)));
+  }
+
+  @Test
+  void aRejectedLoginNamesTheSettingThatCausedIt() {
+    for (var error :
+        List.of(
+            new SaslAuthenticationException("no"),
+            new UnsupportedSaslMechanismException("no"),
+            new IllegalSaslStateException("no"))) {
+      assertEquals(
+          "Kafka rejected the login: no; check 'sasl' and the password file",
+          KafkaSourceTask.reason(error));
+    }
+    assertEquals(
+        "Kafka rejected the login: no; check 'tls' and 'clientKeyFile'",
+        KafkaSourceTask.reason(new SslAuthenticationException("no")));
+  }
+
+  @Test
+  void aMalformedAddressIsNotAlsoReportedAsMissing() {
+    String yaml =
+        "{apiVersion: byssus/v1, kind: KafkaSource, metadata: {name: web}, spec: {addresses:"
+            + " ['SSL://a:1'], topics: [t]}}";
+    String message = assertThrows(ConfigException.class, () -> Definitions.read(yaml)).getMessage();
+    assertTrue(message.contains("is not an address"), message);
+    assertFalse(message.contains("1 to 10"), message);
   }
 
   @ParameterizedTest
