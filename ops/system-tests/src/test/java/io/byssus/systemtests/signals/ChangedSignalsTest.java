@@ -139,9 +139,19 @@ final class ChangedSignalsTest {
             assertEquals(first, serving(client));
 
             Path history = Files.createDirectories(cluster.directory().resolve("history"));
+            Files.write(
+                history.resolve("other-columns.jsonl"),
+                old.stream().map(event -> event.replace("\"user\":", "\"host\":")).toList());
+            client.definitions().apply(definitions(changed, "  history: [other-columns.jsonl]"));
+            await("unreadable").until(() -> errors(current(client)).contains("are unreadable"));
+            assertEquals(first, serving(client));
+
+            Files.write(history.resolve("unreadable.jsonl"), List.of("{}"));
             Files.write(history.resolve("requests-1.jsonl"), old.subList(0, OLD / 2));
             Files.write(history.resolve("requests-2.jsonl"), old.subList(OLD / 2, OLD));
-            client.definitions().apply(definitions(changed, "  history: [requests-*.jsonl]"));
+            client
+                .definitions()
+                .apply(definitions(changed, "  history: [requests-*.jsonl, unreadable.jsonl]"));
             int second = current(client).number();
             await("rebuilt").until(() -> serving(client) == second);
             awaitSwitch(client, true);

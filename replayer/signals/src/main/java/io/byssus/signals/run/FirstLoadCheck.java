@@ -72,7 +72,10 @@ final class FirstLoadCheck {
         restart();
         refusal = "";
       } else {
-        refusal = lost.flatMap(events -> events.refusal(plan.spec())).orElse("");
+        refusal =
+            lost.flatMap(events -> events.refusal(plan.spec()))
+                .or(() -> lost.flatMap(events -> events.unreadableHistory(plan.spec(), names)))
+                .orElse("");
       }
     } catch (ByssusClientException e) {
       refusal =

@@ -107,6 +107,26 @@ final class LostEvents {
         .anyMatch(source -> served.sources().stream().noneMatch(old -> isSame(old, source)));
   }
 
+  /**
+   * Why a generation must not be served whose history should supply lost events, but is mostly
+   * unreadable; empty if it may.
+   */
+  Optional<String> unreadableHistory(EventSpec spec, SignalNames names) {
+    var unreadable = new UnreadableHistory(topics, context.kafka(), names.deadLetters());
+    Map<String, String> histories = names.histories(spec);
+    return spec.sources().stream()
+        .filter(source -> !source.partial() && !source.history().isEmpty())
+        .filter(source -> unreadable.test(histories.get(names.events(source, Map.of()))))
+        .flatMap(source -> loss(spec, source).stream())
+        .findFirst()
+        .map(
+            loss ->
+                ("%s, and most events in 'history' are unreadable; see 'byssus dead-letters %s/%s'."
+                        + " Correct the files and list them under new names, or set 'partial:"
+                        + " true' to accept incomplete results")
+                    .formatted(loss, names.definition().kind(), names.definition().name()));
+  }
+
   /** History files count as complete, unless the serving generation needed more than the same. */
   private Optional<String> unsuppliedLoss(EventSpec spec, EventSource source) {
     if (source.history().isEmpty()) {
