@@ -25,8 +25,8 @@ public final class LoadCluster implements AutoCloseable {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
   private static final Pattern HEAP_AFTER_COLLECTION = Pattern.compile("->(\\d+)M\\(");
 
-  /** As the launcher starts a command. */
-  private static final JvmShape LOADER = JvmShape.shortLived(256);
+  /** As the launcher starts {@code import}. */
+  private static final JvmShape LOADER = new JvmShape(256, List.of("-XX:+UseSerialGC"));
 
   private final Closing open = new Closing();
   private String main;
