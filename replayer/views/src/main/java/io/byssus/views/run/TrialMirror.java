@@ -60,7 +60,7 @@ final class TrialMirror {
   private final RowIndexer indexer;
 
   /** By identity, because equal joins can have different parents. */
-  private final Map<ViewJoin, JoinState> joins = new IdentityHashMap<>();
+  private final IdentityHashMap<ViewJoin, JoinState> joins = new IdentityHashMap<>();
 
   /** The parent table and key of a join, and the values whose rows are already mirrored. */
   private record JoinState(ViewTable above, JoinKey key, Set<List<String>> loaded) {}
