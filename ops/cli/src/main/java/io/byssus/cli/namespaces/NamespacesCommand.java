@@ -66,10 +66,7 @@ public final class NamespacesCommand {
   public static ByssusException missing(String name, NamespaceNotFoundException cause) {
     return new ByssusException(
         cause.code(),
-        "there is no namespace "
-            + name
-            + "; create it with: byssus namespaces create "
-            + name,
+        "there is no namespace " + name + "; create it with: byssus namespaces create " + name,
         cause);
   }
 
