@@ -44,6 +44,7 @@ class ShardRescueTest {
   private SmallDisk disk;
   private Shard shard;
   private long sequence;
+  private long rescuedMebibytes;
 
   @AfterEach
   void close() {
@@ -112,6 +113,8 @@ class ShardRescueTest {
     new ShardRescue(home(), TestShard.IDENTITY, node, doomed, compacted)
         .start(Runnable::run)
         .join();
+    // The open shard may start a compaction, whose output would count too.
+    rescuedMebibytes = mebibytes();
     open();
   }
 
@@ -170,7 +173,7 @@ class ShardRescueTest {
 
     rescue(Set.of(BULK), Set.of(), 4);
 
-    assertTrue(mebibytes() <= 51, mebibytes() + " MiB");
+    assertTrue(rescuedMebibytes <= 51, rescuedMebibytes + " MiB");
     drop();
     replayAndFlush();
     assertEqualsAnotherReplica();
