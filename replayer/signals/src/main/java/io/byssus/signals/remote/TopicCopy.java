@@ -1,5 +1,8 @@
 package io.byssus.signals.remote;
 
+import static io.byssus.signals.remote.StoredPositions.COPY_ID;
+import static io.byssus.signals.remote.StoredPositions.TOPIC_ID;
+
 import com.google.common.base.Utf8;
 import com.google.common.collect.Maps;
 import io.byssus.clustermap.health.SkippedChanges;
@@ -14,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -44,10 +46,6 @@ final class TopicCopy {
   private static final Logger log = LoggerFactory.getLogger(TopicCopy.class);
   private static final Schema BYTES = Schema.OPTIONAL_BYTES_SCHEMA;
   private static final String CLUSTER_ID = "clusterId";
-  private static final String TOPIC_ID = "topicId";
-  private static final String COPY_ID = "copyId";
-  private static final String OFFSET = "offset";
-  private static final String LEADER_EPOCH = "leaderEpoch";
 
   /** What Kafka adds to a header, at most. */
   private static final int HEADER_OVERHEAD_BYTES = 10;
@@ -245,25 +243,11 @@ final class TopicCopy {
       Map<Map<String, String>, Map<String, Object>> stored = task.offsets.offsets(added.keySet());
       added.forEach(
           (key, partition) -> {
-            OffsetAndMetadata position =
-                stored.get(key) == null ? new OffsetAndMetadata(0) : decode(stored.get(key));
+            OffsetAndMetadata position = StoredPositions.decode(stored.get(key));
             positions.put(partition, position);
             carried.put(partition, position);
           });
     }
-  }
-
-  private static OffsetAndMetadata decode(Map<String, Object> stored) {
-    return new OffsetAndMetadata(
-        ((Number) stored.get(OFFSET)).longValue(),
-        Optional.ofNullable((Number) stored.get(LEADER_EPOCH)).map(Number::intValue),
-        "");
-  }
-
-  private static Map<String, ?> encode(OffsetAndMetadata position) {
-    return position.leaderEpoch().isPresent()
-        ? Map.of(OFFSET, position.offset(), LEADER_EPOCH, position.leaderEpoch().get())
-        : Map.of(OFFSET, position.offset());
   }
 
   /** The offsets to read next. */
@@ -310,7 +294,7 @@ final class TopicCopy {
     task.output.accept(
         new SourceRecord(
             positionKey(partition),
-            encode(next),
+            StoredPositions.encode(next),
             copy,
             event.partition(),
             BYTES,
@@ -362,7 +346,7 @@ final class TopicCopy {
   /** Stores a position that no event has carried, or the expiry of a marker would be a gap. */
   private void carry(TopicPartition partition, OffsetAndMetadata position) {
     if (!Objects.equals(carried.put(partition, position), position)) {
-      carry(positionKey(partition), encode(position));
+      carry(positionKey(partition), StoredPositions.encode(position));
     }
   }
 
@@ -381,16 +365,8 @@ final class TopicCopy {
     return Map.of("topic", name.topic());
   }
 
-  /** Sorted, because Kafka Connect compares keys as JSON text. */
   private Map<String, String> positionKey(TopicPartition partition) {
-    return new TreeMap<>(
-        Map.of(
-            COPY_ID,
-            copyId,
-            TOPIC_ID,
-            topicId,
-            "partition",
-            String.valueOf(partition.partition())));
+    return StoredPositions.key(copyId, topicId, partition);
   }
 
   /** See {@link CopyTime#mark}. */
