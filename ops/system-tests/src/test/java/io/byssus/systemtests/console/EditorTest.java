@@ -92,6 +92,8 @@ final class EditorTest {
       BROWSER.open(console + "/cluster");
       BROWSER.awaitText("tr", "tickets", "ChangeSource desk: The definition was paused");
       BROWSER.screenshot("first-page");
+      // The page would keep polling the cluster while it stops.
+      BROWSER.open("about:blank");
     }
   }
 }
