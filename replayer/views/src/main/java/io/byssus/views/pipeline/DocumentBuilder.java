@@ -16,10 +16,10 @@ import java.util.function.Consumer;
  */
 public final class DocumentBuilder {
   /** Of rows as JSON; as documents are made of them they take some ten times that. */
-  private static final long MOST_BYTES = 6 << 20;
+  private static final long MAX_BATCH_BYTES = 6 << 20;
 
   /** Of the rows of a single document. */
-  private static final long MOST_MEBIBYTES_OF_ONE = 16;
+  private static final long MAX_DOCUMENT_MEBIBYTES = 16;
 
   private static final int FIRST_AT_ONCE = 250;
   private static final int MOST_AT_ONCE = 10_000;
@@ -79,12 +79,12 @@ public final class DocumentBuilder {
               store,
               reader,
               loader,
-              some.size() == 1 ? MOST_MEBIBYTES_OF_ONE << 20 : MOST_BYTES);
+              some.size() == 1 ? MAX_DOCUMENT_MEBIBYTES << 20 : MAX_BATCH_BYTES);
       Optional<Map<RowKey, Map<String, Object>>> found = rows.read(some);
       if (found.isEmpty() && some.size() == 1) {
         String why =
             "the rows joined for this document exceed "
-                + MOST_MEBIBYTES_OF_ONE
+                + MAX_DOCUMENT_MEBIBYTES
                 + " MiB; set a limit on the view's 'many' joins, or exclude large columns in the"
                 + " change source";
         parts.accept(Map.of(all.get(next++), Optional.of(template.marker(why))));
@@ -95,7 +95,7 @@ public final class DocumentBuilder {
         continue;
       }
       next += some.size();
-      if (rows.bytes() < MOST_BYTES / 4) {
+      if (rows.bytes() < MAX_BATCH_BYTES / 4) {
         atOnce = Math.min(MOST_AT_ONCE, 2 * atOnce);
       }
       Map<RowKey, Optional<byte[]>> documents = new LinkedHashMap<>();
