@@ -349,7 +349,8 @@ class WriteTest {
         TestCluster hooked = new TestCluster(1)) {
       hooked.wal.hold();
       hooked.put("de", "a", "");
-      assertEquals(1, hooked.logged());
+      // The acknowledgement can also precede the append.
+      await().until(() -> hooked.logged() == 1);
     }
   }
 
