@@ -77,13 +77,13 @@ public record DispatcherConfig(
             .orElse(LAG_LIMIT),
         r.integer("most-calls", 1, 1_000_000)
             .about(
-                "the maximum number of concurrent gRPC calls; further calls are refused, except"
-                    + " that callers with few calls can exceed it by a quarter")
+                "the maximum number of concurrent gRPC calls; further calls are refused, but"
+                    + " callers with few open calls may together exceed the maximum by 25%")
             .orElse(MOST_CALLS),
         NodeConfig.readPool(
             r,
-            "the pool of servers that this dispatcher reads from, in order to test a standby pool;"
-                + " by default the serving pool"),
+            "the pool of servers that this dispatcher reads from, by default the serving pool; set"
+                + " it to test a standby pool"),
         HttpConfig.read(r, process));
   }
 }

@@ -74,7 +74,8 @@ public final class DiskMeter {
             () -> measured(source, DiskUsage::getTotalBytes))
         .seconds(
             "byssus.disk.full.in",
-            "Time until the disk is full at the rate of the last ten minutes; NaN beyond 30 days",
+            "Time until the disk is full if usage grows as in the last ten minutes; NaN if over 30"
+                + " days",
             () ->
                 measured(
                     source, now -> now.hasFullInSeconds() ? now.getFullInSeconds() : Double.NaN));

@@ -327,7 +327,8 @@ public final class GrpcListener implements AutoCloseable {
           .register(registry);
       long restingLimit = restingBytes;
       Gauge.builder("byssus.grpc.resting.limit.bytes", () -> restingLimit)
-          .description("Bytes of unread responses at which new streams are refused")
+          .description(
+              "The limit on bytes of unread responses; at the limit, new streams are refused")
           .register(registry);
       Gauge.builder("byssus.grpc.tasks.queued", admission, CallAdmission::queuedTasks)
           .description("Tasks waiting for a thread of the gRPC executor")

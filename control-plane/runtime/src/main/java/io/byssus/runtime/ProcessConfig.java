@@ -68,7 +68,9 @@ public record ProcessConfig(
     }
     boolean countRequests =
         r.flag("count-requests")
-            .about("whether a dispatcher or server counts requests and samples keys by namespace")
+            .about(
+                "whether a dispatcher or server counts each namespace's requests and samples their"
+                    + " keys to find hot keys")
             .orElse(true);
     return new ProcessConfig(listen, advertise.orElse(listen), metrics, security, countRequests);
   }

@@ -22,14 +22,14 @@ public record SecurityConfig(Path directory, SecurityMode mode, boolean metricsT
         section
             .path("directory")
             .about(
-                "the directory with this process's ca.crt, tls.crt and tls.key, and optionally the"
-                    + " file denied; changed files are reloaded")
+                "the directory with this process's ca.crt, tls.crt and tls.key, and an optional"
+                    + " deny list named 'denied'; changed files are reloaded")
             .required(),
         section
             .<SecurityMode>oneOf("mode", modes)
             .about(
-                "enforce requires TLS and permissions; prepare and then permissive are the steps"
-                    + " by which a running cluster reaches it")
+                "enforce requires TLS and permissions; to secure a running cluster, use prepare,"
+                    + " then permissive, then enforce")
             .orElse(SecurityMode.ENFORCE),
         section
             .flag("metrics-tls")

@@ -106,8 +106,8 @@ public record StoreConfig(
         store
             .string("url")
             .about(
-                "an S3 bucket, or a directory that all servers and control-plane members share;"
-                    + " Byssus creates neither")
+                "an existing S3 bucket, or an existing directory that all servers and control-plane"
+                    + " members share")
             .check(text -> StoreUrl.parse(text).isPresent(), URL_FORM)
             .required();
     Optional<String> endpoint =
@@ -128,9 +128,9 @@ public record StoreConfig(
         store
             .path("credentials-file")
             .about(
-                "a file in the AWS shared-credentials format whose profile [default] holds the"
-                    + " access keys; changes apply without a restart; without it, the AWS SDK's"
-                    + " default credentials chain is used")
+                "an AWS shared-credentials file with the access keys in its [default] profile;"
+                    + " changes apply without a restart; if unset, the AWS SDK's default"
+                    + " credentials chain is used")
             .optional();
     DataSize rate =
         store

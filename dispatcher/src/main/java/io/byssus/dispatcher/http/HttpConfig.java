@@ -40,8 +40,8 @@ public record HttpConfig(
             file.allMatching("http-hosts", HOST, "a DNS name in lower case, without a port")
                 .about(
                     "the names that the Host header may contain, besides localhost, IP addresses"
-                        + " and the advertised host; not checked if security is enforced and the"
-                        + " connection does not use loopback")
+                        + " and the advertised host; if security is enforced, the header is checked"
+                        + " only on loopback connections")
                 .orElse(List.of()));
     hosts.add(process.advertise().host());
     List<String> origins =

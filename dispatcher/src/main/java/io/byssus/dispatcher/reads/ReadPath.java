@@ -121,7 +121,7 @@ public final class ReadPath {
         HotRecords::size);
     metrics.gauge(
         "byssus.dispatcher.reads.under.way",
-        "Reads in flight to replicas whose responses can be shared with concurrent identical reads",
+        "In-flight replica reads whose responses can be shared with concurrent identical reads",
         shared,
         SharedReads::underWay);
   }

@@ -84,9 +84,9 @@ final class GenerationHost implements AutoCloseable {
       String state, ToDoubleFunction<GenerationHost> count, MeterRegistry metrics) {
     Gauge.builder("byssus.replayer.generations", this, count)
         .description(
-            "Generations of definitions, by state: known (all that this replayer has loaded),"
-                + " running (those that it runs, awake or asleep), asleep, or frozen (those that do"
-                + " not run after a log recovery or restore)")
+            "Generations of definitions, by state: known (loaded by this replayer), running (on"
+                + " this replayer, including asleep), asleep (suspended while idle), or frozen"
+                + " (stopped after a log recovery or restore)")
         .tag("state", state)
         .register(metrics);
   }

@@ -75,8 +75,8 @@ public record ReplayerConfig(
             r.string("node-id").about("the name of this process, unique in the cluster").required(),
             r.properties("labels")
                 .about(
-                    "key-value labels that describe this node, by which a definition's placement"
-                        + " can select it")
+                    "key-value labels that a definition's placement setting can use to select this"
+                        + " replayer")
                 .orElse(Map.of()),
             ProcessConfig.read(r, LISTEN, METRICS),
             NodeConfig.readControlPlane(r),
@@ -91,9 +91,8 @@ public record ReplayerConfig(
                 .optional(),
             r.path("secrets")
                 .about(
-                    "the directory of the secrets, such as passwords, that definitions refer to,"
-                        + " with one file per secret; its contents must be the same on every"
-                        + " replayer")
+                    "the directory with one file for each secret, such as a password, that"
+                        + " definitions use; its contents must be the same on every replayer")
                 .optional(),
             r.path("history")
                 .about(
@@ -102,17 +101,19 @@ public record ReplayerConfig(
                 .optional(),
             r.string("reserved-for")
                 .about(
-                    "the key of one of the labels; only definitions whose placement selects that"
-                        + " label run on this replayer")
+                    "the key of one of this replayer's labels; the replayer then runs only"
+                        + " definitions whose placement selects that label")
                 .optional(),
             r.duration("sleep-after", Duration.ofSeconds(1), Duration.ofDays(7))
-                .about("how long a definition must have had no input before it sleeps")
+                .about(
+                    "how long a definition may be idle before the replayer suspends it until new"
+                        + " input arrives")
                 .orElse(Duration.ofMinutes(5)),
             r.integer("extra-threads", 0, MAX_EXTRA_THREADS)
                 .about(
-                    "how many threads all signals, segments, sessions and aggregates together may"
-                        + " add while they lag; by default one less than the processors, and at"
-                        + " most one for each 256 MiB of heap")
+                    "the maximum total of extra threads for lagging signals, segments, sessions and"
+                        + " aggregates; by default the number of processors minus one, capped at"
+                        + " one per 256 MiB of heap")
                 .optional()
                 .orElseGet(ReplayerConfig::defaultExtraThreads));
     config

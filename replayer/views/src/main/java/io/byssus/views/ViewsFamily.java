@@ -51,7 +51,7 @@ public final class ViewsFamily implements TableFamily {
   public void exportStaleness(Meters meters, DoubleSupplier seconds) {
     meters.seconds(
         "byssus.views.staleness",
-        "The readable documents include every commit of their databases that is older than this",
+        "Staleness of a view: its documents include every source database commit older than this",
         seconds);
   }
 

@@ -81,8 +81,8 @@ public record ServerConfig(
                 + " it cannot change while the server holds replicas"),
         file.size("min-free-disk", new DataSize(0), DataSize.ofGib(1 << 20))
             .about(
-                "writes that add data to a shard are refused if all of its replicas have less free"
-                    + " disk space than this; by default a tenth of the disk, at most 1GiB")
+                "a shard refuses writes that add data if all of its replicas have less free disk"
+                    + " space than this; by default a tenth of the disk, at most 1GiB")
             .optional());
   }
 

@@ -44,8 +44,8 @@ public record BackupConfig(
             .orElse(DEFAULT.keep),
         file.duration("log-history", MIN, MAX)
             .about(
-                "how long the log keeps a record at least, which is how far back a namespace can"
-                    + " be restored to any time")
+                "the minimum time that the log keeps a record; a namespace can be restored to any"
+                    + " time within this period")
             .orElse(DEFAULT.logHistory),
         file.duration("dead-letters-keep", MIN, MAX)
             .about("how long undecodable log records are kept, if a store is configured")

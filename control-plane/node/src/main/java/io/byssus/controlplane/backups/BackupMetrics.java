@@ -14,7 +14,7 @@ public final class BackupMetrics {
   public BackupMetrics(MeterRegistry registry, Leadership leadership, boolean hasStore) {
     failures =
         Counter.builder("byssus.backup.snapshot.failures")
-            .description("Attempts to upload a shard's snapshot that failed")
+            .description("Failed attempts to upload a shard's snapshot")
             .register(registry);
     leadership.gauge(
         registry,
@@ -50,8 +50,8 @@ public final class BackupMetrics {
     leadership.gauge(
         registry,
         "byssus.log.floor.held.seconds",
-        "The longest time for which a replica, an operation or a damaged snapshot has prevented"
-            + " the trimming of a shard",
+        "How long a replica, an operation or a damaged snapshot has been blocking log trimming; the"
+            + " maximum over all shards",
         (term, state) ->
             trimmer(term).holds().values().stream()
                     .mapToLong(FloorPlanner.Hold::millis)

@@ -93,14 +93,14 @@ public record ControlPlaneConfig(
     Optional<String> survivor =
         file.string("force-new-group")
             .about(
-                "after a lost majority, the id of the member that continues alone; it takes effect"
-                    + " once, and other members treat it as 'join: true'")
+                "the id of the member that continues alone after a majority of members is lost; the"
+                    + " setting takes effect once, and on other members it means 'join: true'")
             .optional();
     boolean join =
         file.flag("join")
                 .about(
                     "whether a member with an empty data directory waits for 'byssus admin members"
-                        + " add' instead of founding a group")
+                        + " add' instead of creating a new Raft group")
                 .orElse(false)
             || survivor.isPresent();
     List<Member> members = readMembers(file, nodeId, join);
@@ -148,8 +148,8 @@ public record ControlPlaneConfig(
     Duration namespaceGrace =
         file.duration("namespace-grace", Duration.ofSeconds(1), Duration.ofDays(30))
             .about(
-                "how long a deleted namespace can be undeleted, a replaced one can be rolled"
-                    + " back, and an abandoned load is kept")
+                "how long deleted namespaces are kept for undelete, and replaced namespaces for"
+                    + " rollback; abandoned loads are kept equally long")
             .orElse(Duration.ofHours(24));
     Duration generationGrace =
         file.duration("generation-grace", Duration.ofSeconds(1), Duration.ofDays(30))
@@ -195,8 +195,8 @@ public record ControlPlaneConfig(
     Setting<List<Member>> setting =
         file.sections("members", ControlPlaneConfig::readMember)
             .about(
-                "the members that found the control plane (1, 3 or 5), identical on each of them; a"
-                    + " member that joins needs only its own entry");
+                "the 1, 3 or 5 initial members, each of which must have the same list; a member"
+                    + " that joins later needs only its own entry");
     List<Member> members = setting.required().stream().filter(Objects::nonNull).toList();
     if (setting.optional().isPresent()) {
       groupProblems(members, nodeId, join).forEach(problem -> file.problem("members", problem));
@@ -210,12 +210,12 @@ public record ControlPlaneConfig(
         member
             .address("address")
             .about("the member's gRPC address")
-            .check(ControlPlaneConfig::hasPort, "with a port")
+            .check(ControlPlaneConfig::hasPort, "an address with a port")
             .required(),
         member
             .address("raft")
             .about("the member's address for Raft traffic")
-            .check(ControlPlaneConfig::hasPort, "with a port")
+            .check(ControlPlaneConfig::hasPort, "an address with a port")
             .required());
   }
 

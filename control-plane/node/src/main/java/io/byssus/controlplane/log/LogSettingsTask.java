@@ -38,9 +38,7 @@ public final class LogSettingsTask implements LeaderTask {
   /** Registers the task's metric, which outlives a term. */
   public static Counter counter(MeterRegistry registry) {
     return Counter.builder("byssus.control.log.settings.changed")
-        .description(
-            "The number of times that a setting of the log's Kafka topics was found changed to"
-                + " a value that risks data loss")
+        .description("Detected changes to the log's Kafka topic settings that risk data loss")
         .register(registry);
   }
 

@@ -67,15 +67,14 @@ public final class ComparisonSchedule {
     leadership.gauge(
         registry,
         "byssus.compare.mismatched.shards",
-        "Shards whose replicas a comparison has found to differ; NaN unless this member is the"
-            + " leader",
+        "Shards whose replicas differed in a comparison; NaN unless this member is the leader",
         (term, state) ->
             state.image().shards().stream().filter(ShardAssignment::hasMismatch).count());
     leadership.gauge(
         registry,
         "byssus.compare.incomplete.shards",
-        "Shards with a replica that the last comparison of all shards did not compare; NaN"
-            + " without scheduled comparisons",
+        "Shards with a replica that the last cluster-wide comparison missed; NaN if scheduled"
+            + " comparisons are off",
         (term, state) ->
             !applies(state)
                 ? Double.NaN
@@ -86,8 +85,9 @@ public final class ComparisonSchedule {
     leadership.gauge(
         registry,
         "byssus.compare.age.seconds",
-        "Time since the last comparison of all shards finished, or since the first began; NaN"
-            + " before that, and without scheduled comparisons",
+        "Time since the replicas of all shards were last compared; until the first comparison"
+            + " finishes, time since it began; NaN if none has begun or scheduled comparisons are"
+            + " off",
         (term, state) ->
             lastFinished(state)
                 .map(Operation::getEndedMs)

@@ -128,7 +128,7 @@ final class AlertMonitor implements AutoCloseable {
                   () -> (double) limit)
               .gauge(
                   "byssus.definition.alert.value",
-                  "The current value to which a limit in the alerts block of a definition applies",
+                  "The current value that is compared with a limit in a definition's alerts block",
                   () -> (double) value);
     }
 

@@ -198,7 +198,7 @@ final class FreshnessBoard implements AutoCloseable {
     return new Meters(registry, "kind", definition.getKind(), "definition", definition.getName())
         .seconds(
             "byssus.definition.staleness",
-            "The results of a definition include every commit and event that is older than this",
+            "Staleness of a definition: its results include all commits and events older than this",
             () -> stalenessMs(generation) / 1e3);
   }
 

@@ -71,8 +71,8 @@ public final class ReplayerWork implements LeaderTask {
       leadership.gauge(
           registry,
           "byssus.control.definitions.stopped",
-          "Definitions that no replayer runs, by cause: replayer, kafka_connect, partitions or"
-              + " error; NaN unless this member is the leader",
+          "Definitions that are not running on any replayer, by cause (replayer, kafka_connect,"
+              + " partitions or error); NaN unless this member is the leader",
           (term, state) ->
               term.task(ReplayerWork.class).stopped().values().stream()
                   .filter(reason -> reason.cause() == cause)

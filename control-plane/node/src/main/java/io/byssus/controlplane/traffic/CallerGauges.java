@@ -57,12 +57,13 @@ final class CallerGauges implements AutoCloseable {
     return new Meters(registry, "name", key.namespace, "caller", key.caller)
         .gauge(
             "byssus.caller.units.rate",
-            "Request units per second of a caller in a namespace in the last minute, including"
-                + " refused requests; only for the 32 busiest",
+            "A caller's request units per second in a namespace over the last minute, including"
+                + " refused requests; only for the 32 busiest callers",
             () -> traffic(key).getUnitsPerSecond())
         .gauge(
             "byssus.caller.throttled.rate",
-            "Requests per second of such a caller that a quota or its own limit delayed or refused",
+            "A caller's requests per second that were delayed or refused by a quota or by the"
+                + " caller's own limit; only for the 32 busiest callers",
             () -> traffic(key).getThrottledPerSecond());
   }
 

@@ -45,12 +45,12 @@ final class TrackedNamespace implements AutoCloseable {
                 () -> sizeBytes)
             .gauge(
                 "byssus.namespace.storage.quota.ratio",
-                "The namespace's size divided by its storage quota; NaN without one",
+                "The namespace's size divided by its storage quota; NaN without a quota",
                 () -> ratio(sizeBytes, quota.getStoredBytes()))
             .gauge(
                 "byssus.namespace.throughput.quota.ratio",
-                "The admitted units per second divided by the namespace's throughput quota; NaN"
-                    + " without one",
+                "Admitted request units per second divided by the namespace's throughput quota; NaN"
+                    + " without a quota",
                 () -> ratio((double) unitsPerSecond, quota.getUnitsPerSecond())));
     register(registry, "read", total.reads, () -> lastMinute.getReads());
     register(registry, "write", total.writes, () -> lastMinute.getWrites());
@@ -74,12 +74,13 @@ final class TrackedNamespace implements AutoCloseable {
                 locked(() -> sum.bytes))
             .seconds(
                 "byssus.namespace.latency.p50",
-                "Median latency of the namespace's requests in the last minute; NaN without any",
+                "Median latency of the namespace's requests in the last minute; NaN without"
+                    + " requests",
                 () -> recent.get().hasP50Ms() ? recent.get().getP50Ms() / 1e3 : Double.NaN)
             .seconds(
                 "byssus.namespace.latency.p99",
-                "99th percentile of the latency of the namespace's requests in the last minute; NaN"
-                    + " without any",
+                "99th percentile latency of the namespace's requests in the last minute; NaN"
+                    + " without requests",
                 () -> recent.get().hasP99Ms() ? recent.get().getP99Ms() / 1e3 : Double.NaN));
   }
 

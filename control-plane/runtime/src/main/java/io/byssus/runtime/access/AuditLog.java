@@ -32,7 +32,8 @@ final class AuditLog {
     this.output = output;
     this.denials =
         Counter.builder("byssus.access.denials")
-            .description("Calls and requests that were denied, or would be in permissive mode")
+            .description(
+                "Calls and requests that were denied, or that only permissive mode allowed")
             .register(metrics);
   }
 

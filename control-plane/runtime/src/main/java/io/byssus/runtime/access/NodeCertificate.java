@@ -77,7 +77,7 @@ final class NodeCertificate implements TlsFiles.Check {
     Gauge.builder(
             "byssus.certificate.expiry.seconds",
             () -> (expiry.applyAsLong(files.current()) - clock.millis()) / 1_000)
-        .description("Seconds until this node's certificate, or its authority's, expires")
+        .description("Seconds until this node's certificate or its CA certificate expires")
         .tag("certificate", which)
         .register(metrics);
   }

@@ -51,10 +51,11 @@ final class MetricReference {
     Page page =
         new Page(
             "Metrics",
-            "Each process serves these in the Prometheus format at `/metrics` on its metrics"
-                + " address, beside the JVM's own. [`ops/dashboards`](../../dashboards) has"
-                + " dashboards and alert rules. A name that ends in `_total` is a counter, timers"
-                + " are marked, and all others are gauges.");
+            "Each process serves its metrics, including JVM metrics, in the Prometheus format at"
+                + " `/metrics` on its `metrics-listen` address."
+                + " [`ops/dashboards`](../../dashboards) has dashboards and alert rules. A name"
+                + " that ends in `_total` is a counter, timers are marked, and all others are"
+                + " gauges.");
     page.list(List.copyOf(rows.values()));
     return page;
   }

@@ -72,7 +72,7 @@ public final class SlotMonitor implements GenerationRun {
       meters
           .gauge(
               "byssus.source.slot.lag.bytes",
-              "WAL of a PostgreSQL server that a change source has not confirmed",
+              "Bytes of PostgreSQL WAL that a change source has not yet confirmed",
               () -> own.lag)
           .gauge(
               "byssus.source.slot.retained.bytes",

@@ -62,8 +62,7 @@ public final class LiveQueue implements AutoCloseable {
             () -> view.state().waiting().size())
         .gauge(
             "byssus.mergequeue.ended",
-            "Changes that have left the queue, whether or not they landed, since the queue was"
-                + " created",
+            "Changes that have left the merge queue since its creation, merged or not",
             this::ended)
         .gauge(
             "byssus.mergequeue.workers",
@@ -71,7 +70,7 @@ public final class LiveQueue implements AutoCloseable {
             this::workers)
         .gauge(
             "byssus.mergequeue.paused",
-            "1 if landing is paused",
+            "1 if the merging of queued changes is paused",
             () -> view.state().queue().getPaused() ? 1 : 0);
   }
 

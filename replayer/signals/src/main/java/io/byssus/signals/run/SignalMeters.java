@@ -68,7 +68,10 @@ final class SignalMeters implements AutoCloseable {
             "Events (counted as offsets) that Kafka deleted before the definition read them; only"
                 + " losses detected in the last week are counted",
             backup::deletedUnread)
-        .gauge("byssus.signals.lag", "Unprocessed events, in all processes", () -> lag)
+        .gauge(
+            "byssus.signals.lag",
+            "The definition's unprocessed events, across all replayers",
+            () -> lag)
         .seconds(
             "byssus.signals.behind",
             "Time since the definition was last fully caught up",

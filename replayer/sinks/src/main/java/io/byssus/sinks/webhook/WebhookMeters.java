@@ -47,7 +47,8 @@ final class WebhookMeters implements AutoCloseable {
             () -> status.get().receiver().condition() == Condition.THROTTLED ? 1.0 : 0.0)
         .gauge(
             "byssus.webhook.gone",
-            "1 if the sink only probes, because the receiver returned status 410, otherwise 0",
+            "1 if the receiver returned status 410 and the sink sends only probe requests,"
+                + " otherwise 0",
             () -> status.get().receiver().condition() == Condition.GONE ? 1.0 : 0.0)
         .gauge(
             "byssus.webhook.lag",
