@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
     },
     footer = {"", "Examples:", "  byssus protos protos"})
 final class ProtosCommand extends Subcommand {
-  @Parameters(paramLabel = "FOLDER", description = "Where to write them; created if missing.")
+  @Parameters(paramLabel = "FOLDER", description = "The output directory; created if missing.")
   private Path folder;
 
   @Override

@@ -15,10 +15,10 @@ import picocli.CommandLine.Parameters;
     description = {
       "Loads real data into a temporary cluster, kills a server, and verifies the results.",
       "It starts Kafka, 3 control-plane members, 3 servers (one in a separate process) and 1"
-          + " dispatcher, loads a file of 135,233 cities and towns, reads every"
-          + " record back and compares it with the file, and runs queries as scans. It"
-          + " then kills a server under load, shows that no acknowledged write is lost"
-          + " and that reads continue, restarts the server and compares all replicas.",
+          + " dispatcher. It loads a file of 135,233 cities and towns, compares every stored record"
+          + " with the file, and runs queries as scans. It kills a server under load, and shows"
+          + " that no acknowledged write is lost and reads continue. It then restarts the server"
+          + " and compares all replicas.",
       "",
       "It needs about 2 GB of memory and takes less than 2 minutes on two free"
           + " cores; it does not time out on a slow machine. It removes all its files"

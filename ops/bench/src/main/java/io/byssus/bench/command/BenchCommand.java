@@ -47,38 +47,36 @@ import picocli.CommandLine.Option;
           + " that are not installed, and removes all its files except the report. The exit code is"
           + " 1 if a case failed with an error, and otherwise 0, even if targets were missed.",
       "",
-      "The cases for change capture, signals, chains, webhooks and views run only if you select"
-          + " them with --case. So does server-memory, which monitors a server with 10 million"
-          + " records for 10 minutes. The case replay uses 5 million records, or 1 million with"
-          + " --quick.",
+      "The server-memory case and the cases for change capture, signals, chains, webhooks and views"
+          + " run only if selected with --case. The server-memory case monitors a server with 10"
+          + " million records for 10 minutes. The replay case uses 5 million records, or 1 million"
+          + " with --quick.",
       "",
       "The cases signals, sessions, sessions-latest, joins, windows and windows-latest compare"
           + " Byssus with Flink, which 'ops/install-test-programs flink' installs. Together they"
-          + " take about 15 minutes. With fewer --records, they use at most that many events at a"
-          + " time.",
+          + " take about 15 minutes. A lower --records limits how many events they use at a time.",
       "",
-      "The cases idle-backup, new-replica and write-during-snapshot also run only if you select"
-          + " them. The last two share a cluster with 10 million records, each overwritten three"
-          + " times, which needs about 15 GB of disk.",
+      "The cases idle-backup, new-replica and write-during-snapshot also run only if selected. The"
+          + " last two share a cluster with 10 million records, each overwritten three times, and"
+          + " need about 15 GB of disk.",
       "",
-      "--case load selects the load-* cases, which run only if selected. They compare a load from"
-          + " files with one through the log, for 20 million records on 3 servers unless --records"
-          + " is given. They need Linux and about 20 GB of disk.",
+      "--case load selects the load-* cases, which run only if selected. They compare loading from"
+          + " files with loading through the log, using 3 servers and by default 20 million"
+          + " records. They need Linux and about 20 GB of disk.",
       "",
       "The cases get-large, get-beside-writes, get-http, put-idempotent and shards-* run only if"
           + " selected. The shards-* cases compare 1,024 shards with 16; shards-idle needs 12 GB of"
           + " memory.",
       "",
       "--case definitions selects the definitions-* cases, which run only if selected. They measure"
-          + " the CPU and threads of up to 1,000 idle definitions, the first result after sleep,"
-          + " the threads of six and of two replayers, and a small signal's latency beside a hot"
-          + " key, a costly expression, a rebuild and a plug-in that blocks. They need Linux and"
-          + " MariaDB. With fewer --records, they use proportionally fewer definitions.",
+          + " the CPU and threads of up to 1,000 idle definitions, their wake-up latency, and"
+          + " threads per replayer with six versus two replayers. They also measure how a hot key,"
+          + " costly expression, rebuild or blocking plug-in delays a small signal. They need Linux"
+          + " and MariaDB. A lower --records reduces the number of definitions proportionally.",
       "",
-      "--case metrics measures the cost of the metrics by namespace.",
+      "--case metrics measures the overhead of per-namespace metrics.",
       "--case tls selects tls-get, tls-get-direct and tls-put, which run only if selected. They"
-          + " compare a cluster with TLS and an API token with one in plaintext, in about four"
-          + " minutes."
+          + " take about four minutes, and compare TLS plus an API token against plaintext."
     })
 final class BenchCommand extends Subcommand {
   private static final int MOST_WARM_UPS = 1;
@@ -170,8 +168,8 @@ final class BenchCommand extends Subcommand {
   @Option(
       names = "--production",
       description =
-          "Select all production-* cases, which run only if selected. They compare 3 brokers and 3"
-              + " servers, with 3 replicas of the default number of shards, with 3 nodes each of"
+          "Select all production-* cases, which run only if selected. They compare Byssus (3"
+              + " brokers, 3 servers, 3 replicas, default shard count) with 3-node clusters of"
               + " Cassandra, Kvrocks and etcd. They take about 35 minutes and 12 GB of memory, and"
               + " use 500000 records unless --records is given.")
   private boolean production;

@@ -26,11 +26,11 @@ import picocli.CommandLine.Parameters;
     name = "create",
     description = {
       "Creates an API token and prints it.",
-      "The cluster stores only a hash, so the token cannot be shown again. Standard output"
-          + " contains nothing else. Earlier tokens of the same name stay valid until they expire"
-          + " or are revoked.",
-      "Permissions are saved as the role token-NAME. They replace its earlier permissions, and"
-          + " apply to all tokens of that name."
+      "The cluster stores only a hash, so the token cannot be shown again. Standard output contains"
+          + " only the token. Earlier tokens of the same name stay valid until they expire or are"
+          + " revoked.",
+      "The given permissions replace those of the role token-NAME, and apply to all tokens named"
+          + " NAME."
     },
     footer = {
       "",

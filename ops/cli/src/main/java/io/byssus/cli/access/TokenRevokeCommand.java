@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "revoke",
     description = {
-      "Revokes the API tokens of a name, or one of them.",
+      "Revokes all API tokens named NAME, or one with --id.",
       "They stop working within seconds, also on open streams. Roles keep the member token:NAME,"
           + " so a new token of that name has the same permissions."
     })

@@ -29,9 +29,9 @@ import picocli.CommandLine.Parameters;
     name = "compact",
     description = {
       "Frees the disk space of deleted, expired and overwritten records now.",
-      "Every server rewrites the files of its replicas, one at a time, also if it has halted on a"
-          + " full disk. The command waits for the end; the servers continue if it is interrupted."
-          + " Exit code 1 if a replica was not compacted."
+      "Every server, even one halted on a full disk, rewrites its replicas' files, one at a time."
+          + " The command waits for completion; interrupting it does not stop the compaction. Exit"
+          + " code 1 if a replica was not compacted."
     },
     footer = {"", "Examples:", "  byssus admin compact prices", "  byssus admin compact --yes"})
 final class AdminCompactCommand extends ClientCommand {

@@ -11,10 +11,10 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "cut-over",
     description = {
-      "Makes the standby pool of servers serve, and the serving pool the standby pool.",
-      "Reads and writes are not interrupted. It is refused unless every shard is ready in the pool,"
-          + " and none of the pool's replicas is known to differ. To undo it, cut over to the other"
-          + " pool."
+      "Swaps the roles of the standby and serving pools of servers.",
+      "Reads and writes are not interrupted. The cut-over is refused if any shard is not ready in"
+          + " POOL, or if a replica in POOL is known to hold different data. To undo, cut over to"
+          + " the other pool."
     },
     footer = {"", "Examples:", "  byssus admin cut-over green", "  byssus admin cut-over default"})
 final class AdminCutOverCommand extends ClientCommand {
@@ -25,8 +25,8 @@ final class AdminCutOverCommand extends ClientCommand {
   @Option(
       names = "--force",
       description =
-          "Require only one replica per shard that follows the log, even if it lags or differs from"
-              + " others without a majority.")
+          "Require only one log-following replica per shard. That replica may lag, or differ from"
+              + " others if no majority agrees.")
   private boolean force;
 
   @Override

@@ -55,8 +55,8 @@ final class AdminInitCommand extends Subcommand {
       names = "--name",
       paramLabel = "NAME",
       description =
-          "The cluster's name, used in its topic names: up to 40 characters of a-z, 0-9"
-              + " and -. Required, except with --from-backup, which defaults to the backup's name.")
+          "The cluster's name, used in its topic names: up to 40 characters of a-z, 0-9 and -."
+              + " Required without --from-backup. Default: the name in the backup")
   private String name;
 
   @Option(
@@ -64,15 +64,15 @@ final class AdminInitCommand extends Subcommand {
       paramLabel = "N",
       description =
           "The number of shards. Only a restore can change it: with --from-backup, give a multiple"
-              + " of the backup's. Default: 8 for each expected server, rounded up to a power of"
-              + " two and at least 16; or that of the existing cluster or the backup")
+              + " of the backup's count. Default: the existing cluster's or backup's count;"
+              + " otherwise 8 per expected server, rounded up to a power of two, at least 16")
   private Integer shards;
 
   @Option(
       names = "--replication-factor",
       paramLabel = "N",
       description =
-          "How many servers hold each shard. Default: 3, or with --from-backup the backup's")
+          "How many servers hold each shard. Default: 3, or the backup's value with --from-backup")
   private Integer replicationFactor;
 
   @Option(
@@ -104,11 +104,11 @@ final class AdminInitCommand extends Subcommand {
       paramLabel = "URL",
       converter = StoreUrlText.class,
       description =
-          "Restore this backup, as listed by 'byssus backup list --store URL'; or, given the URL of"
-              + " a store with one cluster, its newest backup and the old log after it, if Kafka"
-              + " still has that log. Append +log to a backup's URL to replay the log after that"
-              + " backup. The control plane reads the backup with the endpoint and credentials of"
-              + " its own store.")
+          "Restore this backup, as listed by 'byssus backup list --store URL'. The URL of a store"
+              + " with one cluster selects its newest backup. The log after that backup is then"
+              + " replayed, if Kafka still has it. Append +log to a backup's URL to replay the log"
+              + " after that backup. The control plane reads the backup with the endpoint and"
+              + " credentials of its own store.")
   private String fromBackup;
 
   @Option(

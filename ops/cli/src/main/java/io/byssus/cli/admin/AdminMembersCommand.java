@@ -115,8 +115,7 @@ final class AdminMembersCommand {
         defaultValue = "1m",
         converter = DurationConverter.class,
         description =
-            "How long to wait for the change, which continues after that time (default:"
-                + " ${DEFAULT-VALUE}).")
+            "How long to wait (default: ${DEFAULT-VALUE}). A timeout does not cancel the change.")
     private Duration wait;
 
     int await(Streams streams, ByssusClient client, String id, State pending, String done)

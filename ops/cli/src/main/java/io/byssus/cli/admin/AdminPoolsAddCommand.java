@@ -16,7 +16,10 @@ import picocli.CommandLine.Parameters;
     footer = {"", "Example:", "  byssus admin pools add green"})
 final class AdminPoolsAddCommand extends ClientCommand {
 
-  @Parameters(index = "0", paramLabel = "POOL", description = "The servers' setting 'pool'.")
+  @Parameters(
+      index = "0",
+      paramLabel = "POOL",
+      description = "The pool's name, from its servers' 'pool' setting.")
   private String pool;
 
   @Override

@@ -23,7 +23,7 @@ final class AdminPoolsRetireCommand extends ClientCommand {
 
   @Option(
       names = "--force",
-      description = "Proceed although the pool's replicas differ from others without a majority.")
+      description = "Proceed even if the pools' data differs and no majority of replicas agrees.")
   private boolean force;
 
   @Override

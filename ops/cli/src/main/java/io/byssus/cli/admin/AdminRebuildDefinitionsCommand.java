@@ -50,8 +50,8 @@ final class AdminRebuildDefinitionsCommand extends ClientCommand {
       paramLabel = "KIND/NAME",
       arity = "0..*",
       description =
-          "The definitions to rebuild. Also name the frozen ones that they read from."
-              + " KIND NAME also works. Default: all")
+          "The definitions to rebuild. Include any frozen definitions that they read. KIND NAME"
+              + " also works. Default: all")
   private List<String> arguments = new ArrayList<>();
 
   @Option(
@@ -71,9 +71,9 @@ final class AdminRebuildDefinitionsCommand extends ClientCommand {
   @Option(
       names = "--drill",
       description =
-          "Write to nothing outside the cluster. Redis, Memcached and OpenSearch sinks, connectors,"
-              + " merge queues, PostgreSQL sources and their readers stay frozen. Exit code 6 if"
-              + " you name one of them.")
+          "Write to nothing outside the cluster. These stay frozen, as do their readers:"
+              + " connectors, merge queues, PostgreSQL sources, and Redis, Memcached and OpenSearch"
+              + " sinks. Exit code 6 if you name one of them.")
   private boolean drill;
 
   @Override

@@ -10,9 +10,9 @@ import picocli.CommandLine.Parameters;
     name = "rebuild-replica",
     description = {
       "Replaces the data of one replica, and then compares the shard's replicas.",
-      "The replica is built from a snapshot of another one, or without an object store from the"
-          + " log. The server keeps the old data in the directory shards/SHARD.discarded-N. Ctrl-C"
-          + " stops waiting but does not cancel the rebuild."
+      "The replica is built from another replica's snapshot, or from the log if there is no object"
+          + " store. The server keeps the old data in the directory shards/SHARD.discarded-N."
+          + " Ctrl-C stops waiting but does not cancel the rebuild."
     },
     footer = {"", "Example:", "  byssus admin rebuild-replica 17 server-2"})
 final class AdminRebuildReplicaCommand extends ClusterOperationCommand {

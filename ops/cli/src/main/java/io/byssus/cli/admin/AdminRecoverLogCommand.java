@@ -31,8 +31,9 @@ final class AdminRecoverLogCommand extends ClusterOperationCommand {
       paramLabel = "replica|log",
       converter = PreferenceText.class,
       description =
-          "The history to keep if the log received writes after its loss. 'replica' discards those"
-              + " writes; 'log' discards the lost ones. Default: fail, and print both counts")
+          "Which writes to keep if the log lost records and then received new writes. 'replica'"
+              + " discards the new writes; 'log' discards the lost ones. Default: fail, and print"
+              + " both counts")
   private RecoveryPreference prefer = RecoveryPreference.NONE;
 
   @Option(

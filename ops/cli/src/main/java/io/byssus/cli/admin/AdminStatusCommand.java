@@ -17,10 +17,10 @@ import picocli.CommandLine.Mixin;
     name = "status",
     description = {
       "Checks the cluster's health, and lists problems and their remedies, most severe first.",
-      "For use in scripts: exits with code 1 if requests are being refused, if one more failure"
-          + " would cause requests to be refused, if a definition is stopped, is failing or"
-          + " withholds a table, or if backups or log trimming need an operator. Also shows the"
-          + " last backup and the size of the log."
+      "Exit code 1 if requests are being refused, or would be after one more failure. The code is"
+          + " also 1 if a definition is stopped, failing or withholding a table, or if backups or"
+          + " log trimming need an operator. The output includes the last backup and the size of"
+          + " the log."
     },
     footer = {"", "Example:", "  byssus status"})
 public final class AdminStatusCommand extends ClientCommand {

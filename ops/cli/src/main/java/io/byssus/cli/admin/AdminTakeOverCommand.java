@@ -9,10 +9,11 @@ import picocli.CommandLine.Option;
 @Command(
     name = "take-over",
     description = {
-      "Makes a restored or fenced cluster the owner of the original's backups and outside objects.",
+      "Gives a restored or fenced cluster ownership of the original cluster's backups and its"
+          + " objects in external systems.",
       "Stop the original cluster for good first. The command watches the store for 30 seconds, and"
-          + " fails if the original is running. Afterwards the original is fenced if it starts"
-          + " again. Do not use it in a drill."
+          + " fails if the original is running. If the original starts again, it is fenced. Do not"
+          + " use this command in a recovery drill."
     },
     footer = {
       "",
@@ -25,8 +26,9 @@ final class AdminTakeOverCommand extends ClusterOperationCommand {
   @Option(
       names = "--original-is-gone",
       description =
-          "Confirm that the original is stopped for good. Required if the store cannot show that,"
-              + " because the original's cluster format is below 4 or its store is unavailable.")
+          "Confirm that the original is stopped for good. Required if the original's cluster format"
+              + " is below 4 or its object store is unavailable, which prevents the automatic"
+              + " check.")
   private boolean originalIsGone;
 
   @Override

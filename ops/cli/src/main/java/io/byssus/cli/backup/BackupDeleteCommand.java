@@ -15,9 +15,9 @@ import picocli.CommandLine.Parameters;
     name = "delete",
     description = {
       "Deletes a backup before it expires.",
-      "Files that other backups share are kept. The only complete backup cannot be deleted. The"
-          + " backups of the cluster from which this one was restored can be deleted after 'byssus"
-          + " admin take-over'."
+      "Files that other backups share are kept. The only complete backup cannot be deleted. A"
+          + " restored cluster can delete the original cluster's backups after 'byssus admin"
+          + " take-over'."
     },
     footer = {"", "Example:", "  byssus backup delete 12"})
 final class BackupDeleteCommand extends ClientCommand {

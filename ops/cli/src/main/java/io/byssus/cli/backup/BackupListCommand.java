@@ -35,12 +35,12 @@ import picocli.CommandLine.Option;
     name = "list",
     description = {
       "Lists the backups, the oldest first.",
-      "SIZE is what a restore downloads. NEW is the data that was uploaded for the backup; it"
-          + " shares the rest with earlier backups. The newest backup is kept after it expires."
-          + " A restored cluster also lists the earlier backups, those of the original, with their"
-          + " URLs. PROBLEM names an object that prevents a backup's restore."
-          + " With --store, lists the backups of all clusters in the store, with the URLs for"
-          + " 'byssus admin init --from-backup'."
+      "SIZE is what a restore downloads. NEW is the data uploaded for the backup; the rest is"
+          + " shared with older backups. The newest backup is kept after it expires. A restored"
+          + " cluster also lists the original cluster's backups ('earlier backups'), with their"
+          + " URLs. PROBLEM names an object that prevents a backup's restore. With --store, lists"
+          + " the backups of all clusters in the store, with the URLs for 'byssus admin init"
+          + " --from-backup'."
     },
     footer = {
       "",
@@ -56,12 +56,14 @@ final class BackupListCommand extends ClientCommand {
   @Option(
       names = "--no-check",
       description =
-          "With --store, do not check the objects, which takes a request per backup and shard.")
+          "With --store, skip the check of stored objects, saving one request per backup and"
+              + " shard.")
   private boolean noCheck;
 
   @Option(
       names = "--earlier",
-      description = "List only the earlier backups. With --json, they are otherwise left out.")
+      description =
+          "List only the original cluster's backups. Without this option, --json omits them.")
   private boolean onlyEarlier;
 
   @Override

@@ -46,7 +46,8 @@ final class BackupRestoreNamespaceCommand extends ClusterOperationCommand {
       names = "--backup",
       paramLabel = "NUMBER",
       converter = BackupName.Text.class,
-      description = "Restore the state in this backup. Name an earlier backup by its URL.")
+      description =
+          "Restore the state in this backup. For a backup of the original cluster, give its URL.")
   private BackupName backup;
 
   @Option(

@@ -19,10 +19,10 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "create",
     description = {
-      "Creates an authority, a certificate for each node, and an administrator's certificate.",
-      "Each node gets the folder DIR/NODE-ID, valid for the hosts in its configuration and for"
-          + " loopback. DIR/admin has every permission. DIR/client has only ca.crt, for clients"
-          + " with a token. An existing authority is never overwritten."
+      "Creates a certificate authority, node certificates and an administrator's certificate.",
+      "Each node's certificate, in DIR/NODE-ID, is valid for its configured hosts and loopback."
+          + " DIR/admin has every permission. DIR/client has only ca.crt, for clients with a token."
+          + " An existing authority is never overwritten."
     })
 final class CertsCreateCommand extends Subcommand {
 

@@ -14,11 +14,11 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "rotate",
     description = {
-      "Replaces the authority in three steps, without a restart.",
+      "Replaces the certificate authority in three steps, without a restart.",
       "'trust' creates the next authority and adds it to every ca.crt. 'switch' reissues every"
-          + " certificate from it. 'finish' deletes the previous authority and removes it from"
-          + " every ca.crt. After each step, copy the folders to all nodes and clients before you"
-          + " continue."
+          + " certificate from that authority. 'finish' deletes the previous authority and removes"
+          + " it from every ca.crt. After each step, copy the folders to all nodes and clients"
+          + " before you continue."
     })
 final class CertsRotateCommand extends Subcommand {
 

@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
 /** Derives the role, name and hosts of node certificates from configuration files. */
 final class NodeFiles {
   static final String HELP =
-      "A file's role is derived from its settings, name or node-id; ROLE=FILE specifies it.";
+      "A node's role is inferred from its file's settings, name or node-id; ROLE=FILE sets it.";
 
   private static final List<CertificateRole> ROLES =
       Arrays.stream(CertificateRole.values()).filter(CertificateRole::isNode).toList();

@@ -14,7 +14,9 @@ final class TreeOption {
       names = "--out",
       paramLabel = "DIR",
       defaultValue = "tls",
-      description = "The directory with the authority and all folders. Default: ${DEFAULT-VALUE}")
+      description =
+          "The directory with the certificate authority and certificate folders. Default:"
+              + " ${DEFAULT-VALUE}")
   private Path root;
 
   CertificateTree tree() {

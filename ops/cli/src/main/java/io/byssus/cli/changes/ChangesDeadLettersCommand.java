@@ -25,8 +25,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Lists, opens and replays the inputs that a definition could not process.",
       "With --replay, a sink writes the current state of the listed rows. Any other definition is"
-          + " rebuilt, with those that read it, and serves meanwhile. Inputs that fail again are"
-          + " listed again."
+          + " rebuilt with its dependent definitions, and keeps serving reads. Inputs that fail"
+          + " again are listed again."
     },
     footer = {
       "",
@@ -59,7 +59,7 @@ public final class ChangesDeadLettersCommand extends ClientCommand {
       index = "1",
       arity = "0..1",
       paramLabel = "ID",
-      description = "Print this letter's value, and its reason and headers on standard error.")
+      description = "Print this dead letter's value. Its reason and headers go to standard error.")
   private Long id;
 
   @Override

@@ -22,8 +22,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Prints the changes of a change source or of a definition's table, until Ctrl-C.",
       "Each line shows the time, the table, the kind of change, the key and the row. The kind is"
-          + " inserted, updated, deleted or truncated, or 'is' for an existing row that a snapshot"
-          + " read from the table, or written if the source does not report the previous row.",
+          + " inserted, updated, deleted, truncated, 'is' (an existing row, read by a snapshot) or"
+          + " 'written' (the source does not report the previous row).",
       "With --json: one line per change, and periodically a line {\"cursor\":"
           + " \"…\"}; pass that cursor to --from to resume."
     },

@@ -18,7 +18,8 @@ import picocli.CommandLine.Parameters;
     name = "add",
     description = {
       "Adds or replaces a context.",
-      "It becomes the current context if there is none. Only the names of the files are stored."
+      "It becomes the current context if there is none. Credential files are referenced, not"
+          + " copied."
     })
 final class ContextAddCommand extends Subcommand {
 

@@ -13,8 +13,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "login",
     description = {
-      "Checks your credentials with a cluster, and makes later commands use both.",
-      "It saves the current context, which has the addresses and the names of the files."
+      "Checks your credentials with a cluster, and makes that cluster the default.",
+      "The addresses and the credential file names are saved as the current context."
     },
     footer = {
       "",

@@ -25,7 +25,7 @@ public abstract class ClusterOptions {
 
   /** The help text of the option for the token file. */
   protected static final String TOKEN_FILE_HELP =
-      "Log in to the cluster with the token in this file, which can be replaced. Requires TLS.";
+      "Log in to the cluster with the token in this file, reread on each use. Requires TLS.";
 
   private static final HostPort DEFAULT_ENDPOINT = new HostPort("127.0.0.1", 7400);
 
@@ -35,7 +35,7 @@ public abstract class ClusterOptions {
       split = ",",
       converter = EndpointText.class,
       description =
-          "Comma-separated dispatcher addresses, used without any context. Default:"
+          "Comma-separated dispatcher addresses. If given, no context is used. Default:"
               + " $BYSSUS_ENDPOINT, else the context's, else 127.0.0.1:7400")
   private List<HostPort> endpoints;
 
@@ -54,8 +54,8 @@ public abstract class ClusterOptions {
       names = "--caller-name",
       paramLabel = "NAME",
       description =
-          "The name under which quotas count this command, if it has no token or certificate."
-              + " Default: $BYSSUS_CALLER_NAME, else anonymous")
+          "The caller's name for quotas, if no token or certificate is used. Default:"
+              + " $BYSSUS_CALLER_NAME, else anonymous")
   private String callerName;
 
   @Option(

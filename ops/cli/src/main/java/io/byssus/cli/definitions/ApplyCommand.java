@@ -32,8 +32,8 @@ import picocli.CommandLine.Option;
       "Applies definitions, which declare where data comes from and where it is written.",
       "If any definition is invalid, none is applied. Unchanged definitions are left as they are. A"
           + " changed definition gets a new generation (a new build of its results). The current"
-          + " generation keeps serving reads until the new one is ready. A new login, or a new"
-          + " address of the same database, causes no rebuild."
+          + " generation keeps serving reads until the new one is ready. Changing the credentials"
+          + " or address of the same database causes no rebuild."
     },
     footer = {
       "",
@@ -65,9 +65,9 @@ public final class ApplyCommand extends Subcommand {
       fallbackValue = "1h",
       converter = DurationConverter.class,
       description =
-          "Wait for at most TIME (default: ${FALLBACK-VALUE}) until the results of all definitions"
-              + " can be read, their webhooks have switched and new connection settings are in use,"
-              + " and show progress. Exit code"
+          "Wait for at most TIME (default: ${FALLBACK-VALUE}) until all results are readable,"
+              + " webhooks use the new generations and new connection settings are in use. Progress"
+              + " is shown meanwhile. Exit code"
               + " 4 on timeout; the build continues. Exit code 2 if a definition cannot be built,"
               + " such as a view that does not fit the schema of its tables. Exit code 6 if a"
               + " frozen definition was changed.")

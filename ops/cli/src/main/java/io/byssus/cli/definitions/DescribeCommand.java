@@ -40,11 +40,11 @@ import picocli.CommandLine.Option;
 @Command(
     name = "describe",
     description = {
-      "Shows the inputs and readers of a definition, where it runs, its progress and problems.",
+      "Shows a definition's inputs, readers, placement, progress and problems.",
       "A generation is one build of the definition's results. A PART is one task of a generation,"
           + " such as the work for one table; RECORDS and LAG count the records that the task has"
-          + " processed and has yet to process. HELD IN names the namespace that stores the records"
-          + " behind a namespace name.",
+          + " processed and has yet to process. NAMESPACE is the name that clients read; HELD IN is"
+          + " the namespace that stores the records.",
       "Exit code 3 if the definition does not exist."
     },
     footer = {

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "get",
     description = {
-      "Lists definitions: all, those of a kind, or one.",
+      "Lists definitions, optionally filtered by kind and name.",
       "With -o yaml it prints the definitions as YAML, which you can edit and apply again."
     },
     footer = {

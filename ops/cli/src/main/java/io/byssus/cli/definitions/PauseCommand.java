@@ -13,9 +13,9 @@ import picocli.CommandLine.Mixin;
     name = "pause",
     description = {
       "Stops a definition until 'byssus resume'. Its results stay readable, but are not updated.",
-      "The definition keeps its positions, and standard error says what other systems must retain"
-          + " meanwhile. A paused merge queue accepts changes, but runs no checks; 'byssus mq"
-          + " pause' only stops landing."
+      "The definition keeps its input positions. Standard error shows how much input other systems"
+          + " must retain during the pause. A paused merge queue accepts changes, but runs no"
+          + " checks; 'byssus mq pause' only stops merging."
     },
     footer = {"", "Example:", "  byssus pause sink orders"})
 public final class PauseCommand extends ClientCommand {

@@ -16,8 +16,8 @@ import picocli.CommandLine.Option;
     description = {
       "Rolls a definition back to its previous generation (the previous build of its results).",
       "The rollback takes effect immediately. By default, a replaced generation is kept for a day."
-          + " Exit code 6 if no previous generation is still kept, or if it is frozen and the"
-          + " current one is not."
+          + " Exit code 6 if no previous generation is kept, or if the rollback would replace an"
+          + " unfrozen generation with a frozen one."
     },
     footer = {"", "Example:", "  byssus rollback sink orders"})
 public final class RollbackCommand extends ClientCommand {

@@ -26,9 +26,9 @@ public final class AfterOption {
       names = "--after",
       paramLabel = "COMMIT",
       description =
-          "Wait until the results include the database's commits, then read linearizably:"
-              + " 'now', or SOURCE=POSITION with an LSN, a GTID set, FILE:OFFSET or 'now'. Repeat"
-              + " it for several sources.")
+          "Wait until the results include this database commit, then read linearizably. COMMIT is"
+              + " 'now' or SOURCE=POSITION, where POSITION is an LSN, a GTID set, FILE:OFFSET or"
+              + " 'now'. Repeat for several sources.")
   private List<String> commits = new ArrayList<>();
 
   /** Runs a read, after the wait if the option is set. The read may run more than once. */

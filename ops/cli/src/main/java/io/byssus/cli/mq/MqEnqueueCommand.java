@@ -37,11 +37,11 @@ import picocli.CommandLine.Parameters;
     description = {
       "Adds a change to a merge queue: a commit and its ancestors that are not yet"
           + " on the branch.",
-      "The commit must be in the queue's repository, so push it first. If it is based on another"
-          + " waiting change, it lands after that change. If you enqueue a branch again after"
+      "The commit must be in the queue's repository, so push it first. A change that is based on"
+          + " another waiting change lands after that change. If you enqueue a branch again after"
           + " amending or rebasing it, the new change replaces the earlier one.",
-      "With --wait: exit code 0 if it landed, 1 if it did not, 4 on timeout. The"
-          + " end of a failed check's output is printed to standard error."
+      "With --wait: exit code 0 if the change landed, 1 if it did not, 4 on timeout. The end of a"
+          + " failed check's output is printed to standard error."
     },
     footer = {
       "",

@@ -27,9 +27,9 @@ import picocli.CommandLine.Parameters;
       "Lands GitHub pull requests through a merge queue, until Ctrl-C.",
       "When a user with write permission labels an open pull request that is not a draft, its"
           + " current head is enqueued. The pull request is removed from the queue if it no longer"
-          + " meets these conditions. It gets a commit status while it waits, and a comment when it"
-          + " leaves the queue. If a check in the MergeQueue definition has no command, its result"
-          + " is taken from the GitHub check run of the same name.",
+          + " meets these conditions. A pull request gets a commit status while it waits, and a"
+          + " comment when it leaves the queue. If a check in the MergeQueue definition has no"
+          + " command, its result is taken from the GitHub check run of the same name.",
       "On GitHub, add a webhook with a secret for the events 'Pull requests' and"
           + " 'Check runs'. The token must be allowed to write commit statuses, issues"
           + " and pull requests, and to read checks and contents."

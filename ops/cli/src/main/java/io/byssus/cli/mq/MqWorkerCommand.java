@@ -88,8 +88,9 @@ final class MqWorkerCommand extends Subcommand {
       names = "--check-env",
       paramLabel = "NAME[=VALUE]",
       description =
-          "Pass only PATH and these variables to checks. Repeat it, or separate names by commas."
-              + " Default: HOME and LANG with TLS, otherwise the worker's whole environment")
+          "Pass only PATH and these variables to checks. Repeat the option, or separate names by"
+              + " commas. Default: HOME and LANG if the worker uses TLS, otherwise its whole"
+              + " environment")
   private List<String> checkEnv = new ArrayList<>();
 
   @Option(

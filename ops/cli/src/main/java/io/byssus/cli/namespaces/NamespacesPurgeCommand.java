@@ -22,10 +22,10 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "purge",
     description = {
-      "Removes deleted namespaces, previous tables and kept generations now.",
-      "They can then no longer be undeleted or rolled back to. Their disk space is freed at once,"
-          + " also on servers that have halted on a full disk. Exit code 3 if NAME has nothing to"
-          + " purge."
+      "Permanently removes deleted namespaces, and the replaced tables and generations that are"
+          + " kept for rollback.",
+      "Their disk space is freed at once, also on servers that have halted on a full disk. Exit"
+          + " code 3 if NAME has nothing to purge."
     },
     footer = {
       "",
@@ -40,7 +40,7 @@ final class NamespacesPurgeCommand extends ClientCommand {
   @Parameters(
       paramLabel = "NAME",
       arity = "0..1",
-      description = "Only what is kept of this namespace or definition. Default: everything.")
+      description = "Purge only this namespace's or definition's old data. Default: everything.")
   private String name;
 
   @Override

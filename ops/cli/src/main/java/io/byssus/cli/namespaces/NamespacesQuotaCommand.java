@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
           + " quota wait for up to two seconds, then fail with an error that specifies when the"
           + " client may retry. Other namespaces are not affected.",
       "Callers share the quota fairly, so the busiest is throttled first. With --caller, --units"
-          + " sets a limit for one caller, which also applies without a quota or with"
+          + " limits one caller. That limit applies even if the namespace has no quota or uses"
           + " --count-only.",
       "In the output, 'requested' is the number of units per second that clients asked for, and"
           + " 'admitted' is the number that the quota allowed."

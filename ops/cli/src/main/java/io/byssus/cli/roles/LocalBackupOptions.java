@@ -46,8 +46,8 @@ final class LocalBackupOptions {
       paramLabel = "TIME",
       converter = DurationConverter.class,
       description =
-          "How long the log keeps a write at least; a namespace can be restored to any time within"
-              + " this period. Default: the previous value, initially 24h")
+          "The log's minimum retention; a namespace can be restored to any time within this period."
+              + " Default: the previous value, initially 24h")
   private Duration logHistory;
 
   @Option(

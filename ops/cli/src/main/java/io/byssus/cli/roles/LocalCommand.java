@@ -37,11 +37,11 @@ import picocli.CommandLine.Option;
     description = {
       "Runs a cluster in one process on this machine, until Ctrl-C.",
       "It runs Kafka, a control plane, servers, a dispatcher and a replayer, all on loopback. When"
-          + " the cluster is usable, it prints the address of the web console, and a line with"
-          + " 'ready' and the addresses of the dispatcher and Kafka. All data is stored in the data"
-          + " directory and survives restarts and crashes. That directory also holds the log file"
-          + " byssus.log, the passwords and other secrets that definitions refer to (in secrets/),"
-          + " and third-party connectors (in plugins/).",
+          + " the cluster is usable, it prints the web console's address, then a 'ready' line with"
+          + " the dispatcher and Kafka addresses. All data is stored in the data directory and"
+          + " survives restarts and crashes. That directory also holds the log file byssus.log, the"
+          + " passwords and other secrets that definitions refer to (in secrets/), and third-party"
+          + " connectors (in plugins/).",
       "The cluster takes backups into an object store, by default store/ in the data directory, and"
           + " trims its log. To survive the loss of that disk, use --store."
     },
@@ -72,8 +72,8 @@ public final class LocalCommand extends Subcommand {
       names = "--shards",
       paramLabel = "N",
       description =
-          "The number of shards, fixed at the first start; with --from-backup, a multiple of the"
-              + " backup's. Default: the previous value, initially 16")
+          "The number of shards, fixed at the first start. With --from-backup, it must be a"
+              + " multiple of the backup's shard count. Default: the previous value, initially 16")
   private Integer shards;
 
   @Option(
@@ -112,9 +112,9 @@ public final class LocalCommand extends Subcommand {
   @Option(
       names = "--secure",
       description =
-          "Require TLS and permissions. Creates certificates in tls/ in the data directory, and the"
-              + " context 'local' for their administrator. Stays in effect until tls/ is deleted."
-              + " The embedded Kafka broker stays open on loopback.")
+          "Require TLS and permissions. Creates certificates in tls/ in the data directory, and a"
+              + " context 'local' with the admin certificate. Stays in effect until tls/ is"
+              + " deleted. The embedded Kafka broker stays open on loopback.")
   private boolean secure;
 
   @Option(

@@ -46,8 +46,7 @@ final class SignalsQueryCommand extends ClientCommand {
       paramLabel = "N",
       defaultValue = "0",
       description =
-          "Only the latest N results of each user, the newest first; 0: the first 1,000. Default:"
-              + " 0")
+          "Only the latest N results of each user, newest first; 0: the oldest 1,000. Default: 0")
   private int latest;
 
   @Option(
@@ -70,8 +69,8 @@ final class SignalsQueryCommand extends ClientCommand {
       paramLabel = "CEL",
       defaultValue = "",
       description =
-          "Only results that match this expression. Its variable is event, with the fields of the"
-              + " value and with user, time and id.")
+          "Only results that match this expression. The variable 'event' has the value's fields,"
+              + " plus user, time and id.")
   private String filter;
 
   @Parameters(

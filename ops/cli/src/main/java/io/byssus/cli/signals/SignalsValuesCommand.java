@@ -30,9 +30,9 @@ import picocli.CommandLine.Parameters;
     name = "values",
     description = {
       "Prints the current values of aggregates, or builds a training set.",
-      "With --labels, prints each row of a file as a JSON line, and appends the values as of the"
-          + " row's time. Events at or after that time are not included. Standard error shows how"
-          + " many labels matched no key."
+      "With --labels, prints each label (a row of that file) as a JSON line, with the aggregates'"
+          + " values at the label's time. Events at or after that time are not included. Standard"
+          + " error shows how many labels matched no key."
     },
     footer = {
       "",

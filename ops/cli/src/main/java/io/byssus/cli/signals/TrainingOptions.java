@@ -42,7 +42,7 @@ final class TrainingOptions {
       names = "--key-column",
       paramLabel = "[NAME=]COLUMN",
       description =
-          "The column of the labels' keys. With NAME=, it applies to that aggregate only. May be"
+          "The key column in --labels. With NAME=, it applies to that aggregate only. May be"
               + " repeated. Default: user")
   private List<String> keyColumnTexts = List.of();
 
@@ -50,26 +50,27 @@ final class TrainingOptions {
       names = "--time-column",
       paramLabel = "COLUMN",
       defaultValue = "time",
-      description = "The column of the labels' times. Default: ${DEFAULT-VALUE}")
+      description = "The time column in --labels. Default: ${DEFAULT-VALUE}")
   private String timeColumn;
 
   @Option(
       names = "--time-unit",
       paramLabel = "UNIT",
-      description = "The unit of numeric times, such as seconds. Default: milliseconds")
+      description = "The unit of numeric times in --labels, such as seconds. Default: milliseconds")
   private String timeUnit;
 
   @Option(
       names = "--time-zone",
       paramLabel = "ZONE",
-      description = "The time zone, such as UTC, of times that are text without a UTC offset.")
+      description = "The time zone for text timestamps in --labels that have no offset, as in UTC.")
   private String timeZone;
 
   @Option(
       names = "--encoding",
       paramLabel = "NAME",
       description =
-          "The encoding, such as windows-1252, of labels without a byte-order mark. Default: UTF-8")
+          "The encoding of --labels files without a byte-order mark, as in windows-1252. Default:"
+              + " UTF-8")
   private Charset encoding;
 
   @Option(

@@ -71,7 +71,7 @@ public final class SuggestCommand extends Subcommand {
 
   @Parameters(
       paramLabel = "URL",
-      description = "postgres://, mysql:// or mariadb://, and USER@HOST[:PORT]/DATABASE.")
+      description = "postgres://, mysql:// or mariadb://, followed by USER@HOST[:PORT]/DATABASE.")
   private String location;
 
   @Option(
@@ -91,7 +91,7 @@ public final class SuggestCommand extends Subcommand {
       names = "--tables",
       paramLabel = "PATTERN",
       split = ",",
-      description = "The tables to capture, as in shop.orders,crm.*. Default: all of the database")
+      description = "The tables to capture, as in shop.orders,crm.*. Default: all tables")
   private List<String> patterns = List.of();
 
   @Option(
@@ -104,7 +104,7 @@ public final class SuggestCommand extends Subcommand {
   @Option(
       names = "--name",
       paramLabel = "NAME",
-      description = "The name of the change source and the sink. Default: the database's")
+      description = "The name of the change source and the sink. Default: the database name")
   private String name;
 
   @Option(

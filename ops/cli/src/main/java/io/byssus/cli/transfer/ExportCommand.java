@@ -35,25 +35,20 @@ import picocli.CommandLine.TypeConversionException;
       "",
       "Reads several shards in parallel, and prints progress to standard error.",
       "",
-      "jsonl: one object per line, with partition_key, sort_key and value (as"
-          + " partition_key_base64,",
-      "sort_key_base64, value_base64 if not UTF-8), version, and expires if the"
-          + " record expires.",
+      "jsonl: one object per line, with partition_key, sort_key, value, version and, if set,"
+          + " expires. A key or value that is not UTF-8 is written as partition_key_base64,"
+          + " sort_key_base64 or value_base64.",
       "csv: the columns partition_key, sort_key, value, version, expires and base64. A key or"
           + " value",
       "that is not UTF-8 is base64-encoded, and the row's base64 column then names that column.",
-      "spreadsheet: CSV for Excel and LibreOffice. They convert 0012 to 12 and =1+1"
-          + " to 2 even if",
-      "quoted, so text is written as =\"0012\". In LibreOffice's import dialog, select",
-      "'Evaluate formulas'. 'byssus import' reads all three formats without loss.",
+      "spreadsheet: CSV for Excel and LibreOffice. These programs convert 0012 to 12 and =1+1 to 2"
+          + " even if quoted, so text is written as =\"0012\". In LibreOffice's import dialog,"
+          + " select 'Evaluate formulas'. 'byssus import' reads all three formats without loss.",
       "",
-      "Records are ordered within a shard, but not across shards. An export is not"
-          + " a snapshot:",
-      "concurrent writes may or may not be included. With --out the file appears"
-          + " only when it is",
-      "complete; if it already exists, the exit code is 6 unless --force is given."
-          + " Without --out,",
-      "the output is incomplete if the exit code is not 0."
+      "Records are ordered within a shard, but not across shards. An export is not a snapshot:"
+          + " concurrent writes may or may not be included. The --out file appears only when it is"
+          + " complete. If it already exists, the exit code is 6 unless --force is given. Without"
+          + " --out, the output is incomplete if the exit code is not 0."
     },
     footer = {
       "",

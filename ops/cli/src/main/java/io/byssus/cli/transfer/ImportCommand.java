@@ -43,9 +43,9 @@ import picocli.CommandLine.Option;
     description = {
       "Writes the records of a file, or of standard input, into a namespace.",
       "",
-      "Reads the output of 'byssus export', other JSON lines and CSV, optionally compressed, and",
-      "Parquet, from files or folders on disk or in S3. Each row is one record. An invalid row",
-      "stops the import, which reports its position and the problem.",
+      "Reads JSON Lines and CSV (optionally compressed), Parquet, and 'byssus export' output. Files"
+          + " and folders can be on disk or in S3. Each row is one record. An invalid row stops the"
+          + " import, which reports the row's position and problem.",
       "",
       "Importing a file again writes the same records again, overwriting any"
           + " changes made since;",

@@ -59,9 +59,9 @@ final class ImportSource implements AutoCloseable {
       paramLabel = "COLUMN",
       description =
           "The value column or template; several comma-separated columns form a JSON object."
-              + " Default: the column 'value' if the input also has a column 'partition_key', or"
-              + " has two columns and no option names one; otherwise the whole row as a JSON"
-              + " object")
+              + " Default: the whole row as a JSON object. A column named 'value' is used instead"
+              + " if the input has a column 'partition_key', or in a two-column input if no option"
+              + " names a column.")
   private String value;
 
   @Option(

@@ -18,32 +18,32 @@ final class ReplaceOptions {
       names = "--replace",
       description =
           "Replace all records of the namespace atomically, once the whole input is loaded. Exit"
-              + " code 0 only if the namespace was replaced. Undo it with 'byssus namespaces"
+              + " code 0 only if the namespace was replaced. To undo, run 'byssus namespaces"
               + " rollback'.")
   private boolean replace;
 
   @Option(
       names = "--delete-older",
       description =
-          "After the import, delete the records whose version is lower than that of the input. For"
-              + " a namespace with the conflict rule 'version' that also receives other writes. All"
-              + " rows need the same version; --version can then be a number.")
+          "After the import, delete the records whose version is lower than that of the input. Use"
+              + " it if the namespace has the conflict rule 'version' and other writers. All rows"
+              + " need the same version; --version can then be a number.")
   private boolean deleteOlder;
 
   @Option(
       names = "--min-records",
       paramLabel = "N",
       description =
-          "With --replace or --delete-older: keep the old records if the input has fewer. Default:"
-              + " 1")
+          "With --replace or --delete-older: keep the old records if the input has fewer than N"
+              + " records. Default: 1")
   private Long minRecords;
 
   @Option(
       names = "--max-rejected",
       paramLabel = "N",
       description =
-          "With --replace or --delete-older, and --rejected: keep the old records if more rows are"
-              + " rejected. Default: 0")
+          "Keep the old records if more than N rows are rejected. Requires --rejected, and either"
+              + " --replace or --delete-older. Default: 0")
   private Long maxRejected;
 
   @Option(
@@ -59,8 +59,8 @@ final class ReplaceOptions {
       names = "--spool-dir",
       paramLabel = "DIR",
       description =
-          "With --replace: where a load from files sorts its records. Needs up to 64 MiB for each"
-              + " shard. Default: the temporary directory")
+          "With --replace: the directory for sorting records when loading via files. Needs up to 64"
+              + " MiB for each shard. Default: the temporary directory")
   private Path spoolDirectory;
 
   /**

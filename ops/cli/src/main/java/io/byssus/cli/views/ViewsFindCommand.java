@@ -25,7 +25,8 @@ import picocli.CommandLine.Parameters;
 /** {@code byssus views find}: queries an index. */
 @Command(
     name = "find",
-    description = "Lists the documents that an index selects, with their keys, in its order.",
+    description =
+        "Queries an index, and lists the matching documents and their keys in index order.",
     footer = {
       "",
       "Examples:",
@@ -41,19 +42,25 @@ final class ViewsFindCommand extends ClientCommand {
   @Mixin private AfterOption after;
   @Mixin private Output output;
 
-  @Option(names = "--from", paramLabel = "BOUND", description = "The lowest value, included.")
+  @Option(
+      names = "--from",
+      paramLabel = "BOUND",
+      description = "The inclusive lower bound of the index's first orderBy field.")
   private String from;
 
-  @Option(names = "--above", paramLabel = "BOUND", description = "The lowest value, excluded.")
+  @Option(names = "--above", paramLabel = "BOUND", description = "Like --from, but exclusive.")
   private String above;
 
-  @Option(names = "--to", paramLabel = "BOUND", description = "The highest value, excluded.")
+  @Option(names = "--to", paramLabel = "BOUND", description = "Like --through, but exclusive.")
   private String to;
 
-  @Option(names = "--through", paramLabel = "BOUND", description = "The highest value, included.")
+  @Option(
+      names = "--through",
+      paramLabel = "BOUND",
+      description = "The inclusive upper bound of the index's first orderBy field.")
   private String through;
 
-  @Option(names = "--reverse", description = "List in the reverse of the index's order.")
+  @Option(names = "--reverse", description = "List in reverse index order.")
   private boolean reverse;
 
   @Option(
@@ -66,7 +73,7 @@ final class ViewsFindCommand extends ClientCommand {
   @Option(
       names = "--filter",
       paramLabel = "CEL",
-      description = "A condition over the variables doc and params.")
+      description = "Only documents that match this expression, which can use doc and params.")
   private String filter;
 
   @Option(
@@ -80,14 +87,14 @@ final class ViewsFindCommand extends ClientCommand {
       names = "--scan-limit",
       paramLabel = "N",
       description =
-          "The maximum number of documents to read for a page, up to 10,000, which is the default."
-              + " Unless --limit is 0, the command stops there and prints a token.")
+          "The maximum number of documents to examine per page, up to 10,000 (the default). At this"
+              + " limit, the command stops and prints a page token, unless --limit is 0.")
   private Integer scanLimit;
 
   @Option(
       names = "--page-token",
       paramLabel = "TOKEN",
-      description = "Continue the same query with the token that it has printed.")
+      description = "Continue an earlier query from its printed token.")
   private String token;
 
   @Option(
@@ -98,7 +105,7 @@ final class ViewsFindCommand extends ClientCommand {
   @Parameters(index = "0", paramLabel = "VIEW", description = "The name of the View.")
   private String view;
 
-  @Parameters(index = "1", paramLabel = "INDEX", description = "The name of one of its indexes.")
+  @Parameters(index = "1", paramLabel = "INDEX", description = "An index of the view.")
   private String index;
 
   @Parameters(
@@ -106,8 +113,8 @@ final class ViewsFindCommand extends ClientCommand {
       arity = "0..*",
       paramLabel = "VALUE",
       description =
-          "A value for each of the index's 'by' fields. Repeat them, up to 1,000 times, to merge"
-              + " the documents of several values.")
+          "A value for each of the index's 'by' fields. Give up to 1,000 such sets of values to"
+              + " merge their results.")
   private List<String> by = List.of();
 
   @Override

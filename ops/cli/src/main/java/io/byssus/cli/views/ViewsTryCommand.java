@@ -28,9 +28,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "try",
     description = {
-      "Shows the documents that a definition would give, without creating anything.",
-      "It reads a few rows from the running change sources. If the view already serves, it also"
-          + " shows the differences from the served documents."
+      "Previews the documents of a definition, without creating anything.",
+      "It reads a few rows from the running change sources. If the view already serves reads, the"
+          + " output includes the differences from its current documents."
     },
     footer = {
       "",
