@@ -20,7 +20,7 @@ public final class Partitions {
   /** Reads the setting; {@code about} describes it for the kind. */
   public static int read(Section spec, String about) {
     return spec.integer(KEY, 1, MAX)
-        .about(about + ". With one Kafka broker, a new definition without it gets 1")
+        .about(about + ". On single-broker Kafka, new definitions default to 1")
         .orElse(DEFAULT);
   }
 }

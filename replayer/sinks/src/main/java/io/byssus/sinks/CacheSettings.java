@@ -16,7 +16,7 @@ public final class CacheSettings {
     return r.string("key")
         .about(
             "a CEL expression that computes a row's cache key; the variable 'key' holds the row's"
-                + " primary key columns, and its _partition_key and _sort_key")
+                + " primary key columns, _partition_key and _sort_key")
         .check(CacheSettings::isExpression, "an expression in CEL, such as 'order:' + key.order_id")
         .required();
   }

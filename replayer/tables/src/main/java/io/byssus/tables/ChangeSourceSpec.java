@@ -105,7 +105,7 @@ public record ChangeSourceSpec(
           origin,
           tables(spec, origin),
           TablePattern.tables(spec, "exclude")
-              .about("the tables that are not captured although 'tables' matches them")
+              .about("the tables to skip even if 'tables' matches them")
               .orElse(List.of()),
           TablePattern.columns(spec, "leaveOutColumns")
               .about("the columns that are not captured, each as DATABASE.TABLE.COLUMN")
@@ -120,7 +120,7 @@ public record ChangeSourceSpec(
               "the number of partitions of each table's Kafka topic; if you change it, all"
                   + " tables are captured again"),
           spec.integer("snapshotRowsPerSecond", 0, MAX_SNAPSHOT_RATE)
-              .about("the most rows that snapshots read per second, or 0 for no limit")
+              .about("the maximum rows per second that snapshots read, or 0 for no limit")
               .orElse(0));
     }
 

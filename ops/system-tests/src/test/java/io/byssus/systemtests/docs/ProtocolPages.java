@@ -47,7 +47,8 @@ final class ProtocolPages {
             "Every dispatcher serves these gRPC services. The `.proto` files, in `proto` of the"
                 + " distribution and `proto/src/main/protobuf` of the sources, describe each field."
                 + " The [permission](../operations/access.md#roles) applies if security is"
-                + " enforced; one without a resource applies to the definitions concerned.");
+                + " enforced. A permission without a resource applies to the definitions that the"
+                + " call affects or returns.");
     for (Path file : publicFiles(root.resolve(SOURCES))) {
       String source = Files.readString(file);
       String name = PACKAGE.matcher(source).results().findFirst().orElseThrow().group(1);

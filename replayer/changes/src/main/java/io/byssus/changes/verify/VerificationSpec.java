@@ -74,7 +74,7 @@ public record VerificationSpec(
               .about("the interval between the starts of two verifications")
               .orElse(USUAL),
           spec.flag("repair")
-              .about("whether to capture differing rows again, or to rebuild differing documents")
+              .about("whether to repair differences, by recapturing rows or rebuilding documents")
               .orElse(false));
     }
 

@@ -54,8 +54,8 @@ public record QueueCheck(String name, String command, Duration timeout, List<Str
         r.allMatching("paths", PATH, "a file or directory of the repository, without * or ..")
             .about(
                 "the files and directories that the check depends on, by default the whole"
-                    + " repository. The check is skipped if it has already passed on a commit in"
-                    + " which they were identical")
+                    + " repository. The check is skipped if it has already passed on a commit with"
+                    + " identical content at these paths")
             .orElse(List.of()));
   }
 }

@@ -68,7 +68,8 @@ public record KafkaSourceSpec(
               .optional(),
           spec.duration("keepFor", Duration.ofHours(1), Duration.ofDays(36_500))
               .about(
-                  "how long the copy keeps an event after its Kafka timestamp; by default forever")
+                  "how long a copied event is kept, measured from its Kafka timestamp; by default"
+                      + " forever")
               .optional());
     }
 

@@ -279,15 +279,15 @@ public record AggregateSpec(
           Expressions.optional(
                   spec,
                   "by",
-                  "the key: over a table the group of the variable 'row', and over events by"
+                  "the grouping key. For a table, the variable is 'row'. For events, the key is by"
                       + " default the user")
               .filter(key -> !events.stream().allMatch(source -> source.user().equals(key)));
       Expressions.checkSourceNames(spec, "by", by.orElse(""), events);
       List<String> usual =
           windows(
               spec,
-              "the sizes of 1 to 5 trailing windows, or 'all' for all events; without it, the"
-                  + " current rows of the table in 'from' are aggregated");
+              "the sizes of 1 to 5 trailing windows, or 'all' for all events. Omit to aggregate the"
+                  + " current rows of the table in 'from'");
       if (!spec.hasKey("over") && !spec.isDescribing()) {
         spec.problem(
             "over",
@@ -326,7 +326,7 @@ public record AggregateSpec(
 
     private static Duration keepFor(Section spec, Duration fallback) {
       return spec.duration("keepFor", Duration.ZERO, MAX_DURATION)
-          .about("how old the times of a training set may be; over a table, the default is 0s")
+          .about("the maximum age of a training set's labels; over a table, the default is 0s")
           .orElse(fallback);
     }
 
@@ -353,7 +353,7 @@ public record AggregateSpec(
               "values",
               one -> {
                 List<String> own =
-                    windows(one, "the windows of this value, instead of those of the definition");
+                    windows(one, "this value's windows, overriding the definition's 'over'");
                 if (!hasWindows && !own.isEmpty()) {
                   one.problem(
                       "over",

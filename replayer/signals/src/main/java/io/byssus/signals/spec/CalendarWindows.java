@@ -45,9 +45,9 @@ record CalendarWindows(Unit unit, int size, int step, ZoneId zone, DayOfWeek wee
 
   static CalendarWindows read(Section r) {
     r.about(
-        "groups events into windows of a time zone's days, weeks or months, as an alternative to"
-            + " 'gap' and 'windows'");
-    Unit unit = r.oneOf("unit", Unit.class).about("what 'size' and 'step' count").required();
+        "groups events by calendar days, weeks or months in a time zone; an alternative to 'gap'"
+            + " and 'windows'");
+    Unit unit = r.oneOf("unit", Unit.class).about("the unit of 'size' and 'step'").required();
     int size = r.integer("size", 1, MAX_UNITS).about("how many units each window has").orElse(1);
     int step =
         r.integer("step", 1, MAX_UNITS)

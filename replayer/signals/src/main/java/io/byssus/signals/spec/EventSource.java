@@ -146,9 +146,9 @@ public record EventSource(
     Optional<String> topic =
         spec.matching("topic", TOPIC, "the name of a topic")
             .about(
-                "the Kafka topic to read events from, or SOURCE/TOPIC for one that a KafkaSource"
-                    + " copies. Events are parsed as JSON unless 'protobuf' or 'schemaRegistry' is"
-                    + " set")
+                "the Kafka topic to read events from, or SOURCE/TOPIC for a topic that a"
+                    + " KafkaSource copies. Events are parsed as JSON unless 'protobuf' or"
+                    + " 'schemaRegistry' is set")
             .optional();
     Optional<String> signal = spec.reference("signal", SignalSpec.NAME).optional();
     Optional<TableSource> table = TableSource.read(spec, use);

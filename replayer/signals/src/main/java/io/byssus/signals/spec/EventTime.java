@@ -37,7 +37,7 @@ public record EventTime(String expression, TimeFormat format, Duration maxAhead)
         new TimeFormat(unit.or(defaults.format()::unit), zone(spec).or(defaults.format()::zone)),
         spec.duration("maxAhead", Duration.ZERO, MAX_MAX_AHEAD)
             .about(
-                "how far in the future an event's time may be; later events become dead"
+                "how far in the future an event's time may be; events further ahead become dead"
                     + " letters")
             .orElse(defaults.maxAhead()));
   }
@@ -50,7 +50,7 @@ public record EventTime(String expression, TimeFormat format, Duration maxAhead)
     Optional<String> zone =
         spec.string("timeZone")
             .about(
-                "the time zone, such as Europe/Berlin, for event times that are text without a UTC"
+                "the time zone, such as Europe/Berlin, used to parse event times that lack a UTC"
                     + " offset")
             .optional();
     try {

@@ -13,9 +13,7 @@ import java.util.List;
  */
 record FixedWindows(Duration size, Duration step) implements Windows {
   static FixedWindows read(Section r) {
-    r.about(
-        "groups events into time windows of a fixed size, aligned to UTC, as an alternative to"
-            + " sessions that end after a 'gap' of inactivity");
+    r.about("groups events into fixed-size time windows aligned to UTC; an alternative to 'gap'");
     Duration size =
         r.duration("size", SessionSpec.SHORTEST, SessionSpec.LONGEST)
             .about("how long each window is")

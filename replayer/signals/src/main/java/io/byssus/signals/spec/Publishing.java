@@ -18,7 +18,7 @@ public enum Publishing {
     return spec.oneOf(KEY, Publishing.class)
         .about(
             "'all' (default) publishes every result; 'latest' is faster, and skips a result that is"
-                + " replaced before it is committed. A change needs no rebuild")
+                + " replaced before it is committed. Changing this setting needs no rebuild")
         .optional();
   }
 

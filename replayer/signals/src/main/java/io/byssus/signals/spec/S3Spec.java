@@ -24,9 +24,9 @@ public record S3Spec(String region, Optional<String> endpoint, Optional<KeyFiles
   static List<String> readHistory(Section spec) {
     return spec.allMatching("history", HISTORY, ProtobufType.FILE_SHAPE + ", or s3://BUCKET/PATH")
         .about(
-            "JSON lines or Parquet with older events that are no longer in the topic: files in the"
-                + " replayers' history directory, or s3:// files and folders; * matches any"
-                + " characters except a slash")
+            "JSON lines or Parquet files with events that the topic no longer has. Each entry is a"
+                + " file in the replayers' history directory, or an s3:// file or folder; * matches"
+                + " any characters except a slash")
         .orElse(List.of());
   }
 

@@ -86,9 +86,9 @@ public record SegmentSpec(
       Optional<String> condition =
           spec.string("while")
               .about(
-                  "the condition under which a row of the table in 'from' makes its user a member,"
-                      + " as a CEL expression with the variable 'row'; replaces 'enter', 'exit' and"
-                      + " 'lasts'")
+                  "the condition that a row of the 'from' table must meet for its user to be a"
+                      + " member, as a CEL expression with the variable 'row'; replaces 'enter',"
+                      + " 'exit' and 'lasts'")
               .optional()
               .map(text -> Expressions.checked(spec, "while", text, TableSource.ROW_VARIABLES));
       var segment =

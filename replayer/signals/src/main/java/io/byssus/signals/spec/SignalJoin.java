@@ -24,20 +24,21 @@ public record SignalJoin(
     boolean latest =
         r.flag("latest")
             .about(
-                "whether to join only the latest matching event whose time is at or before that"
-                    + " of the signal's own event; for a table, the row as it was at that time")
+                "whether each event joins only the latest match at or before its own time. For a"
+                    + " table, the match is the row as of that time")
             .orElse(false);
     var join =
         new SignalJoin(
             EventSource.read(
                 r,
                 "by",
-                "the join key of the events that are read by 'join'",
+                "the join key of the joined events",
                 new TableSource.Use(latest, Optional.empty())),
             Expressions.read(
                 r,
                 "to",
-                "the join key of the signal's own events, which must equal 'by'",
+                "the join key of the signal's own events; events match if this key equals their"
+                    + " 'by' key",
                 "event.user"),
             r.duration("within", Duration.ZERO, LONGEST)
                 .about(

@@ -92,8 +92,8 @@ public record TableSource(
     List<String> changes =
         spec.allMatching("changes", CHANGE, "insert, update or delete")
             .about(
-                "the kinds of change in the table that are events, each at its commit time; by"
-                    + " default each row is one event")
+                "the types of row change that become events, timestamped at commit; by default each"
+                    + " row is one event")
             .check(kinds -> !kinds.isEmpty(), "at least one of insert, update and delete")
             .orElse(List.of());
     if (from.isEmpty()) {

@@ -77,7 +77,7 @@ public record WebhookSpec(
             SecretFile.setting(r, "secretFile")
                 .about(
                     "a file in the secrets directory with the signing secret (whsec_ and Base64);"
-                        + " a second line holds another secret during a rotation")
+                        + " during a rotation, add the new secret as a second line")
                 .required(),
             SecretFile.setting(r, "certificateFile")
                 .about(
@@ -87,14 +87,15 @@ public record WebhookSpec(
             SettingTree.read(r, "body", text -> CelExpression.problem(text, List.of(ROW)))
                 .about(
                     "the fields of the request's 'data', each as a CEL expression with the variable"
-                        + " 'row'; by default the row. A change that leaves them equal is not sent")
+                        + " 'row'; by default the row. Changes that alter none of these fields are"
+                        + " not sent")
                 .orElse(Map.of()),
             r.integer("concurrency", 1, MAX_CONCURRENCY)
                 .about("the maximum number of requests in flight on each replayer")
                 .orElse(DEFAULT_CONCURRENCY),
             r.flag("replay")
                 .about(
-                    "also sends the rows of first loads, rebuilds and snapshots, unless the"
+                    "also sends rows from initial loads, rebuilds and snapshots, unless the"
                         + " receiver already has them")
                 .orElse(false),
             r.flag("store")

@@ -18,9 +18,9 @@ public enum Atomicity {
   public static Optional<Atomicity> read(Section spec) {
     return spec.oneOf(KEY, Atomicity.class)
         .about(
-            "with 'transaction', results show only whole transactions of a SQL database; a new"
-                + " definition gets 'transaction' if its inputs allow it, and a rebuild keeps the"
-                + " mode")
+            "with 'transaction', results show only whole transactions of a SQL database. New"
+                + " definitions default to 'transaction' if their inputs allow it. Rebuilds keep"
+                + " the mode")
         .optional();
   }
 

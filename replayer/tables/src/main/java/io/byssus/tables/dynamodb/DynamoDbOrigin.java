@@ -38,11 +38,11 @@ public record DynamoDbOrigin(
     r.about("the region and the credentials; tables are named dynamodb.TABLE");
     return new DynamoDbOrigin(
         AwsSettings.region(r).about("the AWS region of the tables").required(),
-        AwsSettings.url(r, "endpoint", "the server of DynamoDB; by default AWS"),
+        AwsSettings.url(r, "endpoint", "the DynamoDB endpoint; by default AWS"),
         AwsSettings.url(
             r,
             "streamsEndpoint",
-            "the server of DynamoDB Streams; by default the same as endpoint"),
+            "the DynamoDB Streams endpoint; by default the value of 'endpoint'"),
         AwsSettings.keyFiles(r),
         r.duration("pollInterval", Duration.ofMillis(1), Duration.ofSeconds(10))
             .about("the pause between two reads of a stream shard that has no backlog")

@@ -47,8 +47,8 @@ public record NamespaceOrigin(String name) implements Origin {
     return new NamespaceOrigin(
         spec.string("namespace")
             .about(
-                "a namespace of this cluster that has a change retention; it is captured as the"
-                    + " table namespace.NAME")
+                "a namespace of this cluster that retains changes; captured as the table"
+                    + " namespace.NAME")
             .check(
                 name -> NamespaceNames.problem(name).isEmpty() && !name.startsWith("_"),
                 "the name of a namespace that applications write to: a letter a-z followed by up to"

@@ -85,7 +85,7 @@ public record PostgresOrigin(
 
   /** Reads the block {@code postgresql}. */
   public static PostgresOrigin read(Section r) {
-    r.about("the address of a PostgreSQL database, and the credentials for it");
+    r.about("the PostgreSQL database's address and credentials");
     return new PostgresOrigin(
         r.address("address").about("the address of the primary server").required(),
         r.string("database").about("the name of the database").required(),
@@ -99,7 +99,7 @@ public record PostgresOrigin(
         r.string("publication")
             .about(
                 "an existing publication, which capture never alters or drops; by default capture"
-                    + " maintains its own")
+                    + " maintains its own publication")
             .check(PostgresOrigin::isName, "a name of 1 to " + MAX_NAME_BYTES + " bytes")
             .optional());
   }

@@ -97,14 +97,14 @@ public record ViewIndex(
         settings
             .matching("each", FIELD, FIELD_SHAPE)
             .about(
-                "a list, such as tags, for whose every element the document is indexed; in 'by' and"
-                    + " 'orderBy', its name stands for the element")
+                "a list field, such as tags. The document is indexed once per element. In 'by' and"
+                    + " 'orderBy', the list's name means the element")
             .optional();
     List<String> by =
         OneOrMore.read(settings, "by", one -> one.matching("by", FIELD, FIELD_SHAPE))
             .about(
-                "the document's fields that a query selects by equality; without it, all documents"
-                    + " are in one order, which one shard stores")
+                "the document's fields that a query selects by equality; if omitted, one shard"
+                    + " stores the whole index as one sorted list")
             .check(all -> all.size() <= MAX_FIELDS, "at most " + MAX_FIELDS + " fields")
             .orElse(List.of());
     List<Order> orderBy = readOrder(settings);

@@ -119,8 +119,8 @@ public record ViewJoin(
     Optional<String> from =
         join.string("from")
             .about(
-                "the name of the ChangeSource that captures this table; by default that of the"
-                    + " nearest captured table above it")
+                "the name of the ChangeSource that captures this table; by default the ChangeSource"
+                    + " of the nearest captured ancestor table")
             .optional();
     Optional<String> one =
         ViewTable.readJoined(join, "one")

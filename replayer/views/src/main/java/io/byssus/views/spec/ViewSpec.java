@@ -154,10 +154,7 @@ public record ViewSpec(
       ViewTable root = readRoot(spec);
       String where =
           RowExpression.read(
-              spec,
-              "where",
-              "a filter that selects the rows of the main table that produce a document",
-              ALL);
+              spec, "where", "selects which rows of the main table produce a document", ALL);
       List<ViewJoin> joins = ViewJoin.readAll(spec, root, check);
       check.checkRoot(spec, root, where, joins);
       String having =
