@@ -4,6 +4,8 @@ import io.byssus.clustermap.Threads;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.wal.DeadLetterAppender;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
@@ -37,6 +39,14 @@ public final class DeadLetterTopic implements DeadLetters {
     this.context = context;
     this.topic = topic;
     this.counted = counted;
+  }
+
+  /** Returns the counter that all generations of a sink share. */
+  public static Counter counter(MeterRegistry registry, String sink) {
+    return Counter.builder("byssus.sink.dead.letters")
+        .description("Changes that a sink kept as dead letters")
+        .tag("sink", sink)
+        .register(registry);
   }
 
   @Override

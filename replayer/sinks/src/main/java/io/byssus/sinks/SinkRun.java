@@ -68,7 +68,7 @@ final class SinkRun implements GenerationRun {
         new DeadLetterTopic(
             context,
             names.deadLetters(),
-            context.metrics().counter("byssus.sink.dead.letters", "sink", names.sink())::increment);
+            DeadLetterTopic.counter(context.metrics(), names.sink())::increment);
     var history =
         new TopicHistory(
             context.kafka(),

@@ -1,6 +1,7 @@
 package io.byssus.sinks.webhook;
 
 import io.byssus.runtime.Meters;
+import io.byssus.sinks.DeadLetterTopic;
 import io.byssus.sinks.delivery.DeliveryQueue;
 import io.byssus.sinks.delivery.Outcome;
 import io.byssus.sinks.delivery.ReceiverState.Condition;
@@ -27,7 +28,7 @@ final class WebhookMeters implements AutoCloseable {
       int generation,
       Supplier<DeliveryQueue.Status> status,
       LongSupplier lag) {
-    lettersOfSink = registry.counter("byssus.sink.dead.letters", "sink", sink);
+    lettersOfSink = DeadLetterTopic.counter(registry, sink);
     meters = new Meters(registry, "sink", sink, "generation", Integer.toUnsignedString(generation));
     latency = meters.latency("byssus.webhook.request", "Duration of a webhook's requests");
     meters
