@@ -4,7 +4,7 @@ import { dateTime, duration, shellWord } from '../../lib/format.js';
 import { html, useState } from '../../lib/preact.js';
 import { useQuery } from '../../lib/query.js';
 import { hrefWith, replaceParameters } from '../../lib/router.js';
-import { identity } from '../../lib/session.js';
+import { identity, may } from '../../lib/session.js';
 import { Empty, Loaded } from '../../lib/states.js';
 import { Pager, Table } from '../../lib/table.js';
 import { Badge, Card, Command, Facts, Segmented } from '../../lib/ui.js';
@@ -80,7 +80,13 @@ function staleness(context, derived) {
 function Snippets({ name, recordKey }) {
   const [client, setClient] = useState('curl');
   // A caller who may not list the nodes gets a placeholder.
-  const nodes = useQuery((signal) => call('byssus.admin.v1.AdminService/ListNodes', { pageSize: 1000 }, signal), []);
+  const nodes = useQuery(
+    async (signal) =>
+      may('DESCRIBE', 'cluster')
+        ? call('byssus.admin.v1.AdminService/ListNodes', { pageSize: 1000 }, signal)
+        : undefined,
+    [],
+  );
   const dispatcher = nodes.data?.nodes.find((node) => node.role === 'DISPATCHER' && node.up);
   const snippets = readSnippets(name, recordKey, {
     origin: new URL('.', location.href).href.slice(0, -1),
