@@ -19,8 +19,11 @@ final class TrimStep {
   private static final int IN_FLIGHT = 8_192;
   private static final int MAX_REVISIONS = 30;
 
-  /** The load and the first overwrite must both leave the log. */
-  private static final int TRIMMED_REVISIONS = 2;
+  /**
+   * The step ends when as many records have been trimmed as the log had received at this revision.
+   * That number must be measured, because a log record holds a varying number of writes.
+   */
+  private static final int MEASURED_REVISION = 3;
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
   private static final String COLUMNS = "%9s  %14s  %9s  %9s  %9s  %9s";
@@ -41,12 +44,16 @@ final class TrimStep {
         COLUMNS.formatted("WRITES", "LOG RECORDS", "TRIMMED", "LOG SIZE", "STORE", "BACKUP"));
     long begin = System.nanoTime();
     BackupStatus status = client.backups().status();
+    long goal = 0;
     for (int revision = 2; revision <= MAX_REVISIONS; revision++) {
       List<Row> rows = revise(loaded, revision);
       write(rows, namespace);
       status = awaitBackupAfter(lastBackup(status));
       print((long) revision * rows.size(), status);
-      if (status.trimmedRecords() >= (long) TRIMMED_REVISIONS * rows.size()) {
+      if (revision >= MEASURED_REVISION && goal == 0) {
+        goal = status.trimmedRecords() + status.logRecords();
+      }
+      if (goal > 0 && status.trimmedRecords() >= goal) {
         screen.measured("overwriting until the log was trimmed", System.nanoTime() - begin);
         screen.checked("records trimmed from the log", status.trimmedRecords());
         screen.line("the control plane measures the log periodically, so its figures lag");
