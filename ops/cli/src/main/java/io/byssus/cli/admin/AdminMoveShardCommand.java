@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
     name = "move-shard",
     description = {
       "Moves a replica of a shard to another server.",
-      "The new replica is built from the log. The old one is removed when all"
+      "The new replica is built from a snapshot and the log. The old one is removed when all"
           + " replicas of the shard have caught up, so reads and writes are not"
           + " interrupted. Ctrl-C stops waiting but does not cancel the move."
     },

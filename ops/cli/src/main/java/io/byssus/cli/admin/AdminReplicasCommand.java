@@ -10,7 +10,7 @@ import picocli.CommandLine.Parameters;
     name = "replicas",
     description = {
       "Changes how many servers hold each shard: 1 to 7.",
-      "New replicas are built from the log; surplus replicas are removed when"
+      "New replicas are built from snapshots and the log; surplus replicas are removed when"
           + " enough others have caught up."
     },
     footer = {"", "Example:", "  byssus admin replicas 3"})
