@@ -31,6 +31,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Random;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -275,12 +276,12 @@ final class EventSourcesTest {
   }
 
   /** Avro: the length and bytes of "ada", then a small int. */
-  private static void sendClicks(int schema, int... numbers) {
+  private static void sendClicks(int schema, byte[] key, int... numbers) {
     try (var producer = kafka.producer("test", Map.of())) {
       for (int n : numbers) {
         byte[] click =
             FakeSchemaRegistry.frame(schema, new byte[] {6, 'a', 'd', 'a', (byte) (2 * n)});
-        Topics.get(producer.send(new ProducerRecord<>("avro", click)), "send");
+        Topics.get(producer.send(new ProducerRecord<>("avro", key, click)), "send");
       }
     }
   }
@@ -308,7 +309,7 @@ final class EventSourcesTest {
     return parts("Session", "sums").stream().flatMap(part -> part.warnings().stream()).toList();
   }
 
-  private static void awaitDeletedUnread() {
+  private static void awaitDeletedUnread(int lost) {
     await()
         .untilAsserted(
             () -> {
@@ -320,9 +321,11 @@ final class EventSourcesTest {
                     new String(page.readAllBytes(), UTF_8)
                         .lines()
                         .anyMatch(
-                            line -> line.matches("byssus_signals_deleted_unread.*sums.* 2.0")));
+                            line ->
+                                line.matches(
+                                    "byssus_signals_deleted_unread.*sums.* " + lost + ".0")));
               }
-              assertTrue(warnings().toString().contains("deleted offsets 5 to 6 of avro-0"));
+              assertTrue(warnings().toString().contains((46 - lost) + " to 45 of avro-0"));
             });
   }
 
@@ -342,13 +345,13 @@ final class EventSourcesTest {
                   + " values: [{name: n, compute: sum, of: event.n}],"
                   + " schemaRegistry: {url: '%s', user: byssus, passwordFile: registry}}")
               .formatted(registry.url()));
-      sendClicks(first, 1);
+      sendClicks(first, null, 1);
       awaitSum(1, 1);
 
       registry.requireLogin("byssus", "new");
-      sendClicks(first, 2);
-      sendClicks(registry.register("AVRO", CLICK), 3, 4);
-      sendClicks(first, 5);
+      sendClicks(first, null, 2);
+      sendClicks(registry.register("AVRO", CLICK), null, 3, 4);
+      sendClicks(first, null, 5);
       awaitStall("responded with 401");
       awaitSum(2, 3);
       Files.writeString(password, "new\n");
@@ -357,20 +360,27 @@ final class EventSourcesTest {
       assertEquals(List.of(), warnings());
 
       registry.failWith(503);
-      sendClicks(registry.register("AVRO", CLICK), 6, 7, 8);
+      sendClicks(registry.register("AVRO", CLICK), null, 6);
       awaitStall("responded with 503");
+      // The replayer keeps only the first of these 8 MB in memory; the others are lost.
+      byte[] key = new byte[200_000];
+      new Random(1).nextBytes(key);
+      sendClicks(first, key, new int[40]);
+      sendClicks(first, null, 8);
       try (Topics topics = kafka.topics("local")) {
-        var before = Map.of(new TopicPartition("avro", 0), RecordsToDelete.beforeOffset(7));
+        var before = Map.of(new TopicPartition("avro", 0), RecordsToDelete.beforeOffset(46));
         Topics.get(topics.admin().deleteRecords(before).all(), "delete records");
       }
-      awaitDeletedUnread();
       registry.failWith(0);
-      awaitSum(6, 23);
+      String sessions =
+          await().until(() -> values("sums", "ada").toString(), all -> all.endsWith(":29}]"));
+      int lost = 47 - Integer.parseInt(sessions.replaceAll(".*\"count\":(\\d+).*", "$1"));
+      awaitDeletedUnread(lost);
       assertFalse(warnings().toString().contains("could not be read"), warnings()::toString);
 
       stop();
       start();
-      awaitDeletedUnread();
+      awaitDeletedUnread(lost);
       client.definitions().delete("Session", "sums");
     }
   }
