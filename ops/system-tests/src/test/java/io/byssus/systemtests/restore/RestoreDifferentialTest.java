@@ -10,12 +10,13 @@ import io.byssus.client.admin.NamespaceSettings;
 import io.byssus.client.operations.OperationDescription;
 import io.byssus.client.operations.OperationState;
 import io.byssus.cluster.NodeRole;
+import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.Topics;
 import io.byssus.systemtests.TestCluster;
 import io.byssus.systemtests.restore.NamespaceHistory.Moment;
 import io.byssus.testkit.RandomRuns;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -45,7 +46,6 @@ final class RestoreDifferentialTest {
   private ByssusClient client;
   private RandomGenerator random;
   private List<NamespaceHistory> histories;
-  private long writes;
 
   /** For each namespace, one random moment of a series of writes, and the moment after it. */
   private record Phase(List<Moment> within, List<Moment> atEnd) {}
@@ -74,14 +74,13 @@ final class RestoreDifferentialTest {
                           cluster.client().readDeadline(TIMEOUT).writeDeadline(TIMEOUT).build()) {
                         client = opened;
                         random = seed.random();
-                        run(cluster.directory().resolve("store"));
+                        run(cluster);
                       }
                     }));
   }
 
-  private void run(Path store) throws IOException {
+  private void run(TestCluster cluster) throws IOException {
     restores.clear();
-    writes = 0;
     histories =
         List.of(
             create("ordered", ConflictRule.LOG_ORDER, true),
@@ -90,13 +89,13 @@ final class RestoreDifferentialTest {
 
     // The store's directory does not exist yet, so these writes precede every snapshot.
     Phase beforeSnapshots = write();
-    Files.createDirectory(store);
+    Files.createDirectory(cluster.directory().resolve("store"));
     long firstBackup = backUp();
     beforeSnapshots.within.forEach(this::restoreAt);
 
     Phase betweenSnapshots = write();
+    long recordsInSnapshots = logRecords(cluster);
     long secondBackup = backUp();
-    long writesInSnapshots = writes;
     betweenSnapshots.within.forEach(this::restoreAt);
 
     Phase afterSnapshots = write();
@@ -104,7 +103,7 @@ final class RestoreDifferentialTest {
     create("deleted", ConflictRule.VERSION, false).write(WRITES, PARTITION_KEYS);
     Awaitility.await("the log is trimmed to the second backup")
         .atMost(Duration.ofMinutes(3))
-        .until(() -> client.backups().status().trimmedRecords() >= writesInSnapshots - SHARDS);
+        .until(() -> client.backups().status().trimmedRecords() >= recordsInSnapshots - SHARDS);
     assertThrows(InvalidRequestException.class, () -> restoreAt(betweenSnapshots.within.get(0)));
     afterSnapshots.within.forEach(this::restoreAt);
     restoreAt(afterSnapshots.atEnd.get(0));
@@ -127,12 +126,20 @@ final class RestoreDifferentialTest {
       List<Moment> moments = new ArrayList<>();
       for (int round = 0; round < ROUNDS; round++) {
         moments.add(history.write(WRITES, PARTITION_KEYS));
-        writes += WRITES;
       }
       phase.within.add(moments.get(random.nextInt(ROUNDS - 1)));
       phase.atEnd.add(moments.get(ROUNDS - 1));
     }
     return phase;
+  }
+
+  /** Fewer than the writes, because streamed writes share log records. */
+  private static long logRecords(TestCluster cluster) {
+    try (Topics topics = new KafkaClients(cluster.kafka()).topics("test")) {
+      return topics.ends(topics.partitions(cluster.logTopic())).values().stream()
+          .mapToLong(Long::longValue)
+          .sum();
+    }
   }
 
   private long backUp() {
