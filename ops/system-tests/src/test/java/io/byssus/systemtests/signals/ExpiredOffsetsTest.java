@@ -198,7 +198,12 @@ final class ExpiredOffsetsTest {
     try (Topics topics = kafka().topics("local")) {
       int offsets =
           topics.committed(application).size() + topics.committed(application + ".sink").size();
-      return keys(application + ".offsets").stream().map(ByteBuffer::wrap).distinct().count()
+      // Keys that start with '#' hold topic ids and warnings.
+      return keys(application + ".offsets").stream()
+              .filter(key -> key[0] != '#')
+              .map(ByteBuffer::wrap)
+              .distinct()
+              .count()
           == offsets;
     }
   }
