@@ -3,7 +3,6 @@ package io.byssus.changes.postgres;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.byssus.databases.PostgresProcess;
 import io.byssus.ports.FreePorts;
@@ -307,18 +306,22 @@ class PostgresCaptureTest {
 
   @Test
   @Tag("slow")
-  void virtualColumnsAreReadFromTheTableAndNeverMakeAnUpdateFail() throws Exception {
-    assumeTrue(Integer.parseInt(Mirrors.value(server, "SHOW server_version_num")) >= 180_000);
-    server.execute(
-        "CREATE TABLE virtual_a (id int PRIMARY KEY, n int GENERATED ALWAYS AS (id * 2) VIRTUAL)",
-        "CREATE TABLE virtual_b (LIKE virtual_a INCLUDING ALL)",
-        "ALTER TABLE virtual_b REPLICA IDENTITY FULL");
-    try (var mirrors = started("public.virtual_*")) {
-      server.execute(
-          "INSERT INTO virtual_a VALUES (1)",
-          "INSERT INTO virtual_b VALUES (1); UPDATE virtual_b SET id = 2");
-      mirrors.untilEquals(List.of("{\"id\":1,\"n\":2}"), () -> mirrors.rows("public.virtual_a"));
-      assertEquals(List.of("public.virtual_b"), mirrors.failing());
+  void virtualColumnsAreReadFromTheTableAndNeverMakeAnUpdateFail(@TempDir Path folder)
+      throws Exception {
+    try (var newest =
+        PostgresProcess.start(
+            Program.POSTGRESQL18.require(), folder.resolve("data"), FreePorts.nextUntilExit())) {
+      newest.execute(
+          "CREATE TABLE virtual_a (id int PRIMARY KEY, n int GENERATED ALWAYS AS (id * 2) VIRTUAL)",
+          "CREATE TABLE virtual_b (LIKE virtual_a INCLUDING ALL)",
+          "ALTER TABLE virtual_b REPLICA IDENTITY FULL");
+      try (var mirrors = new Mirrors(newest, "public.virtual_*").awaitReady()) {
+        newest.execute(
+            "INSERT INTO virtual_a VALUES (1)",
+            "INSERT INTO virtual_b VALUES (1); UPDATE virtual_b SET id = 2");
+        mirrors.untilEquals(List.of("{\"id\":1,\"n\":2}"), () -> mirrors.rows("public.virtual_a"));
+        assertEquals(List.of("public.virtual_b"), mirrors.failing());
+      }
     }
   }
 
