@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.channels.FileLock;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -84,7 +85,7 @@ final class AdmissionControlTest {
     command.addAll(List.of("-cp", TestJvm.classPath(), Holder.class.getName()));
     command.add(directory.resolve("lock").toString());
     command.add(Boolean.toString(alone));
-    Process other = new ProcessBuilder(command).redirectErrorStream(true).start();
+    Process other = new ProcessBuilder(command).redirectError(Redirect.INHERIT).start();
     others.add(other);
     assertEquals("admitted", other.inputReader(UTF_8).readLine());
   }
