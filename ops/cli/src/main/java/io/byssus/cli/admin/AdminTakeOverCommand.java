@@ -9,8 +9,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "take-over",
     description = {
-      "Gives a restored or fenced cluster ownership of the original cluster's backups and its"
-          + " objects in external systems.",
+      "Makes a restored or fenced cluster the owner of the original's backups and outside objects.",
       "Stop the original cluster for good first. The command watches the store for 30 seconds, and"
           + " fails if the original is running. If the original starts again, it is fenced. Do not"
           + " use this command in a recovery drill."

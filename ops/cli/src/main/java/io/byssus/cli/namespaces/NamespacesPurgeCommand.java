@@ -22,8 +22,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "purge",
     description = {
-      "Permanently removes deleted namespaces, and the replaced tables and generations that are"
-          + " kept for rollback.",
+      "Removes deleted namespaces, previous tables and kept generations now.",
+      "You can then no longer undelete them or roll back to them.",
       "Their disk space is freed at once, also on servers that have halted on a full disk. Exit"
           + " code 3 if NAME has nothing to purge."
     },
