@@ -325,7 +325,8 @@ final class EventSourcesTest {
                                 line.matches(
                                     "byssus_signals_deleted_unread.*sums.* " + lost + ".0")));
               }
-              assertTrue(warnings().toString().contains((46 - lost) + " to 45 of avro-0"));
+              String warning = "deleted offsets " + (46 - lost) + " to 45 of avro-0";
+              assertTrue(warnings().toString().contains(warning));
             });
   }
 
