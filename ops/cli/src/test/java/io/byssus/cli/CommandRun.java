@@ -20,6 +20,12 @@ final class CommandRun {
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
   private byte[] in = new byte[0];
+  private boolean errTerminal;
+
+  /** Has the next commands treat their standard error as a terminal. */
+  void errorsToTerminal() {
+    errTerminal = true;
+  }
 
   /** What the next commands find on their standard input. */
   void input(byte[] bytes) {
@@ -35,7 +41,8 @@ final class CommandRun {
             new ByteArrayInputStream(in),
             new PrintStream(out, true, StandardCharsets.UTF_8),
             new PrintStream(err, true, StandardCharsets.UTF_8),
-            false);
+            false,
+            errTerminal);
     return ByssusCommand.execute(streams, words.toArray(String[]::new));
   }
 

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.byssus.model.ErrorCode;
 import io.byssus.proto.admin.v1.GetBackupStatusResponse;
 import io.byssus.proto.admin.v1.RebuildDefinitionsResponse;
 import io.byssus.proto.definitions.v1.GenerationProblemKind;
@@ -13,7 +12,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -24,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code byssus apply} and its companions, from files to what the cluster is asked. */
 @Tag("integration")
 class DefinitionCommandTest {
-  private static final String SHOP =
+  static final String SHOP =
       """
       apiVersion: byssus/v1
       kind: ChangeSource
@@ -35,7 +33,7 @@ class DefinitionCommandTest {
         tables: [shop.orders]
       """;
 
-  private static final String ORDERS =
+  static final String ORDERS =
       """
       apiVersion: byssus/v1
       kind: Sink
@@ -117,93 +115,6 @@ class DefinitionCommandTest {
     assertEquals(shop + ":1:5: is not valid UTF-8; save the file as UTF-8\n", command.errors());
     run(2, "apply -f " + folder.resolve("none.yaml"));
     assertTrue(command.errors().startsWith("byssus: there is no file "), command::errors);
-  }
-
-  @Test
-  void waitingSaysWhatForUntilAllOfItServes() {
-    dispatcher.definitions.reports.add(
-        PartStatus.newBuilder()
-            .setPart("capture")
-            .setProgress("snapshot of shop.orders")
-            .addWarnings("shop.log has no primary key")
-            .build());
-    run(0, "apply --wait -f " + shop);
-    assertEquals(
-        List.of(
-            "warning: ChangeSource shop: shop.log has no primary key",
-            "waiting for ChangeSource shop and 1 more: snapshot of shop.orders",
-            "ChangeSource shop serves",
-            "Sink orders serves"),
-        command.errors().lines().toList());
-    dispatcher.definitions.reports.addAll(
-        List.of(PartStatus.getDefaultInstance(), PartStatus.getDefaultInstance()));
-    command.input((ORDERS + "  tables: [shop.a]\n").getBytes(StandardCharsets.UTF_8));
-    run(4, "apply --wait 1ms -f -");
-    assertTrue(command.errors().contains("Sink orders is not serving yet"), command::errors);
-  }
-
-  @Test
-  void waitingEndsWhenNewConnectionSettingsAreInUse() throws IOException {
-    run(0, "apply --wait -f " + shop);
-    Files.writeString(shop, SHOP.replace("user: byssus", "user: ada") + "---\n" + ORDERS);
-    dispatcher.definitions.reconnectingCalls = 3;
-    run(0, "apply --dry-run -f " + shop);
-    assertTrue(command.text().contains("shop would be changed without a rebuild"), command::text);
-    run(4, "apply --wait 1ms -f " + shop);
-    assertTrue(command.errors().contains("waits for new connection settings"), command::errors);
-    run(0, "apply --wait -f " + shop);
-    assertEquals(0, dispatcher.definitions.reconnectingCalls);
-    assertTrue(command.errors().endsWith("shop serves\nSink orders serves\n"), command::errors);
-  }
-
-  @Test
-  void waitingFollowsTheRebuildFromAnotherDatabase() throws IOException {
-    run(0, "apply --wait -f " + shop);
-    Files.writeString(shop, SHOP.replace("db:3306", "other:3306") + "---\n" + ORDERS);
-    dispatcher.definitions.reconnectingCalls = 2;
-    dispatcher.definitions.otherDatabase = true;
-    run(0, "apply --wait -f " + shop);
-    assertEquals(
-        List.of(
-            "waiting for ChangeSource shop and 1 more: connecting",
-            "ChangeSource shop is rebuilt, because capture cannot continue in the database at its"
-                + " address",
-            "ChangeSource shop serves, generation 3",
-            "Sink orders serves, generation 4"),
-        command.errors().lines().toList());
-  }
-
-  @Test
-  void waitingOutlastsAnUnavailableStatus() {
-    // Has the exit code of a timeout, but the SDK does not retry it until the deadline of the call.
-    dispatcher.definitions.failures.add(ErrorCode.REPLICA_HALTED);
-    run(0, "apply --wait -f " + shop);
-    assertTrue(command.errors().startsWith("warning: failed to get the status"), command::errors);
-    dispatcher.definitions.failures.add(ErrorCode.PERMISSION_DENIED);
-    run(9, "apply --wait -f " + shop);
-    dispatcher.definitions.failures.addAll(Collections.nCopies(1_000, ErrorCode.REPLICA_HALTED));
-    run(4, "apply --wait 1ms -f " + shop);
-    assertTrue(command.errors().contains("--wait has timed out"), command::errors);
-  }
-
-  @Test
-  void waitingPrintsTheErrorsOfAGenerationThatServes() {
-    dispatcher.definitions.servingReport =
-        PartStatus.newBuilder().setPart("shop.log").setError("it has no primary key").build();
-    run(0, "apply --wait -f " + shop);
-    assertEquals(
-        "warning: ChangeSource shop has errors, which 'byssus describe ChangeSource shop' lists:"
-            + " shop.log on replayer-1: it has no primary key",
-        command.errors().lines().findFirst().orElseThrow());
-  }
-
-  @Test
-  void waitingIncludesTheHandoverOfAWebhook() {
-    var part = PartStatus.newBuilder().setRole(PartStatus.Role.SHARE);
-    dispatcher.definitions.servingReport =
-        part.setReason(PartStatus.Reason.AWAITING_HANDOVER).build();
-    run(4, "apply --wait 1ms -f " + shop);
-    assertTrue(command.errors().contains("shop waits for its handover"), command::errors);
   }
 
   @Test

@@ -120,7 +120,7 @@ final class AdminMembersCommand {
 
     int await(Streams streams, ByssusClient client, String id, State pending, String done)
         throws InterruptedException {
-      var poll = new StatusPoll(streams.err());
+      var poll = new StatusPoll(streams.err()::println);
       Optional<List<MemberDescription>> last =
           Await.value(
               wait,

@@ -2,17 +2,17 @@ package io.byssus.cli.core;
 
 import io.byssus.client.ByssusClientException;
 import io.byssus.client.CallInterruptedException;
-import java.io.PrintStream;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Makes the status calls of one {@code --wait}, which an unavailable cluster must not end. */
 public final class StatusPoll {
-  private final PrintStream err;
+  private final Consumer<String> err;
   private Optional<ByssusClientException> failure = Optional.empty();
 
   /** Prints one warning for each series of failed calls. */
-  public StatusPoll(PrintStream err) {
+  public StatusPoll(Consumer<String> err) {
     this.err = err;
   }
 
@@ -28,7 +28,7 @@ public final class StatusPoll {
         throw e;
       }
       if (failure.isEmpty()) {
-        err.println("warning: failed to get the status, and will retry: " + e.getMessage());
+        err.accept("warning: failed to get the status, and will retry: " + e.getMessage());
       }
       failure = Optional.of(e);
       return Optional.empty();
@@ -38,7 +38,7 @@ public final class StatusPoll {
   /** Throws the failure of the last call, if any. Call it when the wait has timed out. */
   public void requireStatus() {
     if (failure.isPresent()) {
-      err.println("--wait has timed out while the status was unavailable; the work continues");
+      err.accept("--wait has timed out while the status was unavailable; the work continues");
       throw failure.get();
     }
   }

@@ -16,11 +16,27 @@ import java.nio.charset.StandardCharsets;
  * @param out what was asked for
  * @param err what goes wrong
  * @param terminal whether a person looks at {@code out}
+ * @param errTerminal whether {@code err} is a terminal
  */
-public record Streams(InputStream in, PrintStream out, PrintStream err, boolean terminal) {
+public record Streams(
+    InputStream in, PrintStream out, PrintStream err, boolean terminal, boolean errTerminal) {
+  private static final int OUT_IS_TERMINAL = 4;
+  private static final int ERR_IS_TERMINAL = 8;
+
+  /** Streams whose outputs are both terminals, or neither is. */
+  public Streams(InputStream in, PrintStream out, PrintStream err, boolean terminal) {
+    this(in, out, err, terminal, terminal);
+  }
+
   /** Those of this process. */
   public static Streams ofProcess() {
-    return new Streams(System.in, open(FileDescriptor.out), open(FileDescriptor.err), isTerminal());
+    int terminals = terminals();
+    return new Streams(
+        System.in,
+        open(FileDescriptor.out),
+        open(FileDescriptor.err),
+        (terminals & OUT_IS_TERMINAL) != 0,
+        (terminals & ERR_IS_TERMINAL) != 0);
   }
 
   /** Prints a line on standard error, after the program's name. */
@@ -39,20 +55,20 @@ public record Streams(InputStream in, PrintStream out, PrintStream err, boolean 
    * Asked of the shell's {@code test}: {@link System#console()} also looks at standard input, and
    * since Java 22 is there without a terminal.
    */
-  private static boolean isTerminal() {
+  private static int terminals() {
+    String script =
+        "n=0; test -t 1 && n="
+            + OUT_IS_TERMINAL
+            + "; test -t 2 && n=$((n + "
+            + ERR_IS_TERMINAL
+            + ")); exit $n";
     try {
-      return new ProcessBuilder("sh", "-c", "test -t 1")
-              .redirectInput(ProcessBuilder.Redirect.INHERIT)
-              .redirectOutput(ProcessBuilder.Redirect.INHERIT)
-              .redirectError(ProcessBuilder.Redirect.DISCARD)
-              .start()
-              .waitFor()
-          == 0;
+      return new ProcessBuilder("sh", "-c", script).inheritIO().start().waitFor();
     } catch (IOException e) {
-      return false;
+      return 0;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return false;
+      return 0;
     }
   }
 }

@@ -38,15 +38,13 @@ public final class GenerationWait {
   private static final int MOST_PARTS_TOLD = 3;
 
   private final DefinitionsClient definitions;
-  private final Streams streams;
   private final ProgressLine err;
   private final LongSupplier nanos;
   private final Set<String> warned = new HashSet<>();
 
   public GenerationWait(DefinitionsClient definitions, Streams streams, LongSupplier nanos) {
     this.definitions = definitions;
-    this.streams = streams;
-    this.err = new ProgressLine(streams.err(), streams.terminal(), PROGRESS_INTERVAL, nanos);
+    this.err = new ProgressLine(streams.err(), streams.errTerminal(), PROGRESS_INTERVAL, nanos);
     this.nanos = nanos;
   }
 
@@ -110,7 +108,7 @@ public final class GenerationWait {
     applied.forEach(each -> waiting.add(new Awaited(each, nanos.getAsLong())));
     // A new address that leads to another database rebuilds the source and its dependents.
     boolean mayRebuild = waiting.stream().anyMatch(each -> each.reconnecting);
-    var poll = new StatusPoll(streams.err());
+    var poll = new StatusPoll(err::println);
     var interval = new PollInterval(POLL_INTERVAL, nanos);
     int exit = ExitCodes.OK;
     while (true) {
@@ -241,7 +239,7 @@ public final class GenerationWait {
     boolean serving = generation.state() == GenerationState.SERVING && !generation.isReconnecting();
     awaited.handingOver = serving && awaitsHandover(generation);
     if (serving && !awaited.handingOver) {
-      if (generation.parts().stream().anyMatch(part -> !part.error().isEmpty())) {
+      if (generation.parts().stream().anyMatch(GenerationWait::hasProblem)) {
         err.println(
             "warning: %1$s has errors, which 'byssus describe %1$s' lists: %2$s"
                 .formatted(awaited, doing(generation.parts())));
@@ -256,7 +254,7 @@ public final class GenerationWait {
     long now = nanos.getAsLong();
     Optional<Awaited> source = waiting.stream().filter(other -> reads(generation, other)).findAny();
     awaited.progress = "";
-    if (generation.parts().stream().anyMatch(part -> !part.error().isEmpty())) {
+    if (generation.parts().stream().anyMatch(GenerationWait::hasProblem)) {
       awaited.heardAt = now;
       report(awaited, doing(generation.parts()), now);
     } else if (!generation.parts().isEmpty()) {
@@ -276,6 +274,11 @@ public final class GenerationWait {
     return false;
   }
 
+  /** A part that is starting also reports an error. */
+  private static boolean hasProblem(PartDescription part) {
+    return !part.error().isEmpty() && !part.reason().equals(Reason.NOT_STARTED.name());
+  }
+
   private static boolean awaitsHandover(GenerationDescription generation) {
     return generation.parts().stream()
         .anyMatch(part -> part.reason().equals(Reason.AWAITING_HANDOVER.name()));
@@ -290,7 +293,7 @@ public final class GenerationWait {
   private static String doing(List<PartDescription> parts) {
     List<String> errors =
         parts.stream()
-            .filter(part -> !part.error().isEmpty())
+            .filter(GenerationWait::hasProblem)
             .map(part -> DescribeCommand.place(part) + ": " + part.error())
             .toList();
     List<String> doing =
@@ -304,6 +307,9 @@ public final class GenerationWait {
   }
 
   private static String progress(PartDescription part) {
+    if (!part.error().isEmpty()) {
+      return part.error();
+    }
     if (!part.progress().isEmpty()) {
       return part.progress();
     }

@@ -152,7 +152,7 @@ final class MqEnqueueCommand extends ClientCommand {
 
   private QueuedChange awaitEnd(MergeQueueClient target, long number) throws InterruptedException {
     long start = System.nanoTime();
-    var poll = new StatusPoll(streams.err());
+    var poll = new StatusPoll(streams.err()::println);
     Optional<QueuedChange> last =
         Await.present(
             wait,

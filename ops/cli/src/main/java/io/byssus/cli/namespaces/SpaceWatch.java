@@ -21,7 +21,7 @@ public final class SpaceWatch {
   /** Starts from the use before the work. */
   public SpaceWatch(ByssusClient client, PrintStream err, SpaceUsage before) {
     this.client = client;
-    this.poll = new StatusPoll(err);
+    this.poll = new StatusPoll(err::println);
     this.before = before;
     this.latest = before;
     this.comparable = before;

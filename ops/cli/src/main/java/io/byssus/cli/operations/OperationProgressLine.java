@@ -21,7 +21,7 @@ public final class OperationProgressLine {
   public OperationProgressLine(Streams streams) {
     display =
         new ProgressLine(
-            streams.err(), streams.terminal(), Duration.ofSeconds(2), System::nanoTime);
+            streams.err(), streams.errTerminal(), Duration.ofSeconds(2), System::nanoTime);
   }
 
   /** Shows an operation as it stands. */

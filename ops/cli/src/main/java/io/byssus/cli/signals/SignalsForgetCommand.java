@@ -66,7 +66,7 @@ final class SignalsForgetCommand extends ClientCommand {
     Await.pause(ahead.compareTo(wait) < 0 ? ahead : wait);
     List<Check> remaining = new ArrayList<>();
     client.definitions().list().forEach(one -> remaining.addAll(checks(client, one, until)));
-    var poll = new StatusPoll(streams.err());
+    var poll = new StatusPoll(streams.err()::println);
     Supplier<Boolean> forgotten =
         () -> {
           remaining.removeIf(Check::passes);
