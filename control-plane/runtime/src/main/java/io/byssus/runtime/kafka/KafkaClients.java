@@ -186,7 +186,7 @@ public record KafkaClients(
     var all = merged(clientId, defaults, settings);
     return all.containsKey("transactional.id")
         ? new TransactionalProducer(all, values)
-        : new KafkaProducer<>(all, new ByteArraySerializer(), values);
+        : new FailFastProducer(all, values);
   }
 
   /** A {@link #producer(String, Map) producer} that blocks and retries for {@code timeout} each. */

@@ -1,6 +1,5 @@
 package io.byssus.signals.service;
 
-import io.byssus.definitions.CopiedTopic;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.runtime.kafka.KafkaClients;
@@ -16,6 +15,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -27,26 +27,24 @@ import org.apache.kafka.common.KafkaException;
  * others. Connects with the first of them. Thread-safe.
  */
 final class EventSender implements AutoCloseable {
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
-
-  /** The producer's own thread enforces its timeouts, so they do not expire if that has died. */
-  private static final Duration STUCK_TIMEOUT = TIMEOUT.multipliedBy(2);
-
   private static final int PARTITIONS = 4;
 
   private final KafkaClients kafka;
   private final Supplier<String> clusterName;
-  private final EventTopics topics;
+  private final Consumer<String> check;
+  private final Duration timeout;
 
   // Guarded by this.
   private final Set<String> known = new HashSet<>();
   private KafkaProducer<byte[], byte[]> producer;
 
-  /** Writes into Kafka. */
-  EventSender(KafkaClients kafka, Supplier<String> clusterName, EventTopics topics) {
+  /** Creates a sender; {@code check} throws for a topic that must not be written. */
+  EventSender(
+      KafkaClients kafka, Supplier<String> clusterName, Consumer<String> check, Duration timeout) {
     this.clusterName = clusterName;
     this.kafka = kafka;
-    this.topics = topics;
+    this.check = check;
+    this.timeout = timeout;
   }
 
   /**
@@ -64,12 +62,14 @@ final class EventSender implements AutoCloseable {
         sent.add(open.send(new ProducerRecord<>(topic, event)));
       }
       for (Future<RecordMetadata> one : sent) {
-        one.get(STUCK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        // The producer's own thread enforces its timeouts, so they do not expire if that has died.
+        one.get(2 * timeout.toMillis(), TimeUnit.MILLISECONDS);
       }
     } catch (TimeoutException e) {
       discard(open);
       throw notStored("the Kafka producer stopped responding", e);
     } catch (ExecutionException | KafkaException e) {
+      forget(topic);
       throw notStored((e instanceof ExecutionException ? e.getCause() : e).getMessage(), e);
     }
   }
@@ -83,6 +83,11 @@ final class EventSender implements AutoCloseable {
         cause);
   }
 
+  /** The topic may have been deleted, so the next call checks and creates it again. */
+  private synchronized void forget(String topic) {
+    known.remove(topic);
+  }
+
   private synchronized void discard(KafkaProducer<byte[], byte[]> stuck) {
     if (stuck.equals(producer)) {
       producer = null;
@@ -92,8 +97,8 @@ final class EventSender implements AutoCloseable {
 
   private synchronized KafkaProducer<byte[], byte[]> open(String topic) {
     if (!known.contains(topic)) {
-      check(topic);
-      try (Topics all = kafka.topics(clusterName.get(), TIMEOUT)) {
+      check.accept(topic);
+      try (Topics all = kafka.topics(clusterName.get(), timeout)) {
         // Events may have timestamps of any age, so time must not delete them.
         all.create(topic, PARTITIONS, Map.of("retention.ms", "-1"));
       }
@@ -103,40 +108,9 @@ final class EventSender implements AutoCloseable {
       Map<String, Object> settings = new HashMap<>(KafkaClients.FAST_FAILOVER);
       settings.put("linger.ms", 5);
       settings.put("max.request.size", SignalService.MOST_EVENT_BYTES + 1_024);
-      producer = kafka.producer("byssus-events", TIMEOUT, settings);
+      producer = kafka.producer("byssus-events", timeout, settings);
     }
     return producer;
-  }
-
-  private void check(String topic) {
-    // Earlier releases accepted definitions that read such topics.
-    if (Topics.isInternal(clusterName.get(), topic)) {
-      throw ByssusException.invalid(
-          "topic",
-          "'" + topic + "' is an internal topic of Byssus; send events to a topic of your own");
-    }
-    if (CopiedTopic.parse(topic)
-        .or(() -> CopiedTopic.ofCopy(clusterName.get(), topic))
-        .isPresent()) {
-      throw ByssusException.invalid(
-          "topic",
-          "'"
-              + topic
-              + "' is the copy of another Kafka cluster's topic; send events to that cluster");
-    }
-    if (!topics.find().contains(topic)) {
-      if (topics.tables().contains(topic)) {
-        throw ByssusException.invalid(
-            "topic",
-            "'"
-                + topic
-                + "' is a table, not a topic; change its rows in the database or definition that it"
-                + " comes from");
-      }
-      throw ByssusException.invalid(
-          "topic",
-          "'" + topic + "' is not read by any definition: apply one that reads it, then try again");
-    }
   }
 
   @Override

@@ -6,10 +6,12 @@ import io.byssus.definitions.CopiedTopic;
 import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.family.StoredGenerations;
 import io.byssus.definitions.yaml.Definitions;
+import io.byssus.model.ByssusException;
 import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.internal.v1.ListStoredDefinitionsRequest;
 import io.byssus.proto.internal.v1.StoredDefinition;
+import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.spec.AggregateSpec;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.SegmentSpec;
@@ -36,15 +38,45 @@ public final class EventTopics {
   /**
    * The topics, without those of other Kafka clusters.
    *
-   * @throws io.byssus.model.ByssusException CONTROL_PLANE_UNAVAILABLE
+   * @throws ByssusException CONTROL_PLANE_UNAVAILABLE
    */
   public Set<String> find() {
     return find(
         spec -> spec.topics().stream().filter(name -> CopiedTopic.parse(name).isEmpty()).toList());
   }
 
+  /** Throws INVALID_REQUEST unless callers may send events to the topic. */
+  void checkWritable(String clusterName, String topic) {
+    // Earlier releases accepted definitions that read such topics.
+    if (Topics.isInternal(clusterName, topic)) {
+      throw ByssusException.invalid(
+          "topic",
+          "'" + topic + "' is an internal topic of Byssus; send events to a topic of your own");
+    }
+    if (CopiedTopic.parse(topic).or(() -> CopiedTopic.ofCopy(clusterName, topic)).isPresent()) {
+      throw ByssusException.invalid(
+          "topic",
+          "'"
+              + topic
+              + "' is the copy of another Kafka cluster's topic; send events to that cluster");
+    }
+    if (!find().contains(topic)) {
+      if (tables().contains(topic)) {
+        throw ByssusException.invalid(
+            "topic",
+            "'"
+                + topic
+                + "' is a table, not a topic; change its rows in the database or definition that it"
+                + " comes from");
+      }
+      throw ByssusException.invalid(
+          "topic",
+          "'" + topic + "' is not read by any definition: apply one that reads it, then try again");
+    }
+  }
+
   /** The names of the tables that definitions read; throws as {@link #find()} does. */
-  Set<String> tables() {
+  private Set<String> tables() {
     return find(spec -> spec.tables().stream().map(table -> table.input().toString()).toList());
   }
 

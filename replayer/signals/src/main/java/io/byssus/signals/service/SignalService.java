@@ -34,6 +34,7 @@ import io.grpc.BindableService;
 import io.grpc.Context;
 import io.grpc.ServerServiceDefinition;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -46,6 +47,7 @@ import java.util.function.Supplier;
 public final class SignalService implements BindableService, AutoCloseable {
   static final int MAX_RESULTS = 1_000;
   static final int MOST_EVENT_BYTES = 1 << 20;
+  private static final Duration SEND_TIMEOUT = Duration.ofSeconds(10);
 
   private static final int MAX_NAMES = 20;
   private static final int MAX_USERS = 1_000;
@@ -78,7 +80,13 @@ public final class SignalService implements BindableService, AutoCloseable {
     this.values =
         new AggregateValues(
             reads, map, page -> StoredGenerations.page(controlPlane, page), Clock.systemUTC());
-    this.sender = new EventSender(kafka, clusterName, new EventTopics(controlPlane));
+    var topics = new EventTopics(controlPlane);
+    this.sender =
+        new EventSender(
+            kafka,
+            clusterName,
+            topic -> topics.checkWritable(clusterName.get(), topic),
+            SEND_TIMEOUT);
   }
 
   @Override
