@@ -19,6 +19,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the Markdown files of the repository, as far as that needs no cluster. */
 final class MarkdownTest {
@@ -53,9 +55,10 @@ final class MarkdownTest {
         brokenLinks(readFolder(folder)).stream().map(link -> link.split(" -> ", -1)[1]).toList());
   }
 
-  @Test
-  void everyPageOfTheManualIsInItsIndex() throws IOException {
-    Path manual = tree.root().resolve("ops/docs");
+  @ParameterizedTest
+  @ValueSource(strings = {"ops/docs", "ops/decisions"})
+  void everyPageIsInItsIndex(String folder) throws IOException {
+    Path manual = tree.root().resolve(folder);
     Path index = manual.resolve("README.md");
     Set<Path> listed =
         MarkdownFile.read(index).links().stream().map(manual::resolve).collect(Collectors.toSet());
@@ -65,7 +68,7 @@ final class MarkdownTest {
             .map(MarkdownFile::path)
             .filter(page -> !page.equals(index) && !listed.contains(page))
             .toList(),
-        "add these pages to ops/docs/README.md");
+        "add these pages to " + index);
   }
 
   @Test
