@@ -8,6 +8,7 @@ import unittest
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime, timedelta, timezone
+from decimal import Decimal
 
 import byssus
 
@@ -95,6 +96,8 @@ class ClientTest(unittest.TestCase):
         signals.send("taps", ({"user": "7", "id": i, "time": now - timedelta(seconds=i)} for i in range(3)))
         self.eventually([now], lambda: [each.time for each in signals.query("taps", 7, start=now).signals])
         self.eventually([{"count_1d": 3}, {"count_1d": 0}], lambda: signals.values("counts", [7, 8]))
+        self.assertEqual([{"count_1d": 3}], signals.values("counts", [Decimal("7.00")]))
+        self.assertEqual(1, len(signals.query("taps", Decimal("7.00"), start=now).signals))
 
 
 if __name__ == "__main__":

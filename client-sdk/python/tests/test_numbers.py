@@ -79,10 +79,20 @@ class NumbersTest(unittest.TestCase):
         with byssus.Client(self.endpoint, timeout=60, exact_numbers=True) as client:
             client.signals.send("payments", client.signals.values("paid", [Decimal("7.50")]))
             next(client.view("invoices").find("all", start=Decimal("1e-8"), stop=Decimal(HUGE)))
-        self.assertEqual(["7.50"], signals.GetValuesRequest.FromString(self.requests["GetValues"]).keys)
         self.assertEqual([ROW], signals.SendEventsRequest.FromString(self.requests["SendEvents"]).events)
         find = views.FindRequest.FromString(self.requests["Find"])
         self.assertEqual(("0.00000001", HUGE), (getattr(find, "from"), find.to))
+
+    def test_equal_decimals_read_the_same_key(self) -> None:
+        keys: list[str | Decimal] = [*map(Decimal, ["7.50", "10.00", "100", "1E+2", "-0.0", HUGE]), "7.50"]
+        with byssus.Client(self.endpoint, timeout=60) as client:
+            client.signals.values("paid", keys)
+            client.view("invoices").find_page("total", keys)
+            client.signals.query("pages", Decimal("7.00"))
+        expected = ["7.5", "10", "100", "100", "0", HUGE[:-1], "7.50"]
+        self.assertEqual(expected, signals.GetValuesRequest.FromString(self.requests["GetValues"]).keys)
+        self.assertEqual(expected, views.QueryRequest.FromString(self.requests["QueryIndex"]).by)
+        self.assertEqual(["7", "7.00"], signals.QueryRequest.FromString(self.requests["Query"]).users)
 
     def test_values_and_parameters_of_a_query_keep_their_digits(self) -> None:
         with byssus.Client(self.endpoint, timeout=60) as client:

@@ -11,7 +11,7 @@ from ._commits import After, read_after
 from ._connection import Connection
 from ._errors import IndeterminateError, UnavailableError
 from ._json import dumps, loads
-from ._values import from_millis, many, to_bytes, to_millis
+from ._values import from_millis, group_key, many, to_bytes, to_millis
 from .access.v1 import access_pb2 as access
 from .signals.v1 import signals_pb2 as signals
 
@@ -77,7 +77,8 @@ class Signals:
         """Reads up to 1,000 results, oldest first, or the `latest` ones, newest first. `where` is CEL."""
         request = signals.QueryRequest(
             names=[name],
-            users=[to_bytes(user).decode()],
+            # A user from a decimal column is stored with the column's decimal places.
+            users=list(dict.fromkeys([group_key(user), to_bytes(user).decode()])),
             from_ms=to_millis(start) if start else None,
             to_ms=to_millis(stop) if stop else None,
             latest=latest,
@@ -88,7 +89,7 @@ class Signals:
         )
         for warning in response.warnings:
             _log.warning("%s", warning)
-        found = response.results[0]
+        found = next((each for each in response.results if each.results), response.results[0])
         return UserSignals(
             [
                 Signal(from_millis(each.time_ms), each.id, loads(each.value, self._exact_numbers))
@@ -102,7 +103,7 @@ class Signals:
     ) -> list[dict[str, Any]]:
         """Reads an aggregate's current values for any number of keys, in their order."""
         rows = []
-        for chunk in _chunks(to_bytes(key).decode() for key in many("keys", keys)):
+        for chunk in _chunks(group_key(key) for key in many("keys", keys)):
             request = signals.GetValuesRequest(names=[aggregate], keys=chunk)
             response = read_after(
                 self._connection, aggregate, after, _SERVICE + "GetValues", request, signals.GetValuesResponse

@@ -36,6 +36,16 @@ def decimal_text(number: Decimal) -> str:
     return f"{number:f}" if abs(number.adjusted()) <= _MAX_PLAIN_EXPONENT else str(number)
 
 
+def group_key(key: str | int | Decimal) -> str:
+    """A user id or a group key. The cluster stores a number of an event without trailing zeros."""
+    text = to_bytes(key).decode()
+    if isinstance(key, Decimal) and key.is_zero():
+        return "0"
+    if isinstance(key, Decimal) and "." in text and "E" not in text:
+        return text.rstrip("0").rstrip(".")
+    return text
+
+
 def many(name: str, items: Iterable[T]) -> Iterable[T]:
     """Refuses a single item that would be iterated by mistake."""
     if isinstance(items, str | bytes | dict):

@@ -11,7 +11,7 @@ from ._connection import Connection
 from ._json import dumps, loads
 from ._records import Key, to_key
 from ._subscriptions import Start, Subscription
-from ._values import decimal_text
+from ._values import decimal_text, group_key
 from .kv.v1 import kv_pb2 as kv
 from .views.v1 import views_pb2 as views
 
@@ -44,6 +44,10 @@ def _text(value: str | float | Decimal) -> str:
     if value is None or isinstance(value, set | frozenset | list | dict):
         raise TypeError(f"an index value must be text, a number or a boolean, got {value!r}")
     return value if isinstance(value, str) else str(value).lower()
+
+
+def _by_text(value: str | float | Decimal) -> str:
+    return group_key(value) if isinstance(value, Decimal) else _text(value)
 
 
 def _parameter(value: Any) -> Any:
@@ -125,7 +129,7 @@ class View:
         request = views.QueryRequest(view=self.name, index=index, reverse=reverse, filter=filter)
         if by is not None:
             for group in by if isinstance(by, list) else [by]:
-                request.by.extend(map(_text, group if isinstance(group, tuple) else [group]))
+                request.by.extend(map(_by_text, group if isinstance(group, tuple) else [group]))
             if not request.by:
                 raise ValueError("by must have at least one value")
         for field, bound in (("from", start), ("to", stop)):

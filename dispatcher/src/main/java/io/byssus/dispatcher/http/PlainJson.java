@@ -73,6 +73,10 @@ final class PlainJson {
     if (whole instanceof JsonArray events) {
       return events.asList().stream().map(JsonElement::toString).toList();
     }
+    if (text.startsWith("[")) {
+      throw ByssusException.invalid(
+          "body", "starts like a JSON array, but is not one; check that it is complete");
+    }
     return whole instanceof JsonObject
         ? List.of(text)
         : text.lines().filter(line -> !line.isBlank()).toList();

@@ -225,6 +225,7 @@ final class OtherClientsTest {
         "{\"user\": \"plain\", \"id\": \"p%d\", \"time\": " + Instant.now().toEpochMilli() + "}";
     send(400, post, event.formatted(0) + "\nnonsense");
     send(400, post, "");
+    assertTrue(send(400, post, "[" + event.formatted(0)).body().contains("like a JSON array"));
     send(400, "POST /v1/topics/unread/events", event.formatted(0));
     send(204, post, event.formatted(1));
     send(204, post, "[" + event.formatted(2) + "]");

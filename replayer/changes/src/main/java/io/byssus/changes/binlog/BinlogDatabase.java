@@ -213,9 +213,9 @@ public final class BinlogDatabase implements Database {
       return database
           + " rejected user '"
           + config.get("database.user")
-          + "': the password in 'passwordFile' is wrong, or the user may not log in from"
+          + "': check 'passwordFile', and that the user may log in from"
           + " this host"
-          + (usesTls(config) ? "" : " or without 'tls'");
+          + (usesTls(config) ? "" : " without 'tls'");
     }
     if (usesTls(config) && TLS_FAILURE.matcher(message).find()) {
       return "TLS to "
