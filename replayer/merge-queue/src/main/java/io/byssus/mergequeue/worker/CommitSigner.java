@@ -1,9 +1,12 @@
 package io.byssus.mergequeue.worker;
 
+import io.byssus.mergequeue.worker.CandidateMaker.ConflictException;
 import io.byssus.mergequeue.worker.Git.Result;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /** Signs a queue's commits if the worker's git has {@code commit.gpgSign}. */
 final class CommitSigner {
@@ -26,18 +29,30 @@ final class CommitSigner {
       }; sign\
       """;
 
+  /** A signer that waits longer is probably asking for a passphrase. */
+  private static final Duration LIMIT = Duration.ofMinutes(1);
+
+  private static final Pattern REFUSED_NAME =
+      Pattern.compile("name consists only of disallowed characters|empty ident name");
+
   private CommitSigner() {}
 
   /** Returns a signed copy of a commit, or the commit itself if git is not configured to sign. */
   static String signIfConfigured(Git git, String commit, List<String> parents)
-      throws GitException, InterruptedException {
+      throws ConflictException, GitException, InterruptedException {
     if (!git.get("config", "--type=bool", "--default=false", "commit.gpgSign").equals("true")) {
       return commit;
     }
     List<String> command =
         new ArrayList<>(List.of("-c", "alias.byssus-sign=" + SCRIPT, "byssus-sign", commit));
     parents.forEach(parent -> command.addAll(List.of("-p", parent)));
-    Result signed = git.run(command, Map.of(), "");
+    Result signed = new Git(git.directory(), LIMIT).run(command, Map.of(), "");
+    if (!signed.succeeded() && REFUSED_NAME.matcher(signed.errors()).find()) {
+      throw new ConflictException(
+          "git cannot sign a commit of this author: "
+              + signed.message()
+              + "; correct the author's name, then enqueue the change again");
+    }
     if (!signed.succeeded()) {
       throw new GitException(
           "git could not sign a commit: "

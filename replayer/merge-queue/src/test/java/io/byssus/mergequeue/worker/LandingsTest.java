@@ -71,6 +71,22 @@ final class LandingsTest {
   }
 
   @Test
+  void aChangeWhoseAuthorGitCannotSignIsEvicted() throws Exception {
+    String object =
+        shared.git.get("cat-file", "commit", shared.commit("first", main, "First", "first=1"));
+    List<String> write = List.of("hash-object", "-t", "commit", "-w", "--stdin");
+    String head =
+        shared
+            .git
+            .run(write, Map.of(), object.replace("author Ada", "author ;") + "\n")
+            .output()
+            .strip();
+    SharedRepository.signWith(shared.git, shared.createKey(folder.resolve("key")));
+    var evicted = assertThrows(ConflictException.class, () -> land(MergeMethod.REBASE, main, head));
+    assertTrue(evicted.getMessage().contains("correct the author's name"), evicted::getMessage);
+  }
+
+  @Test
   void aRevertStaysAfterAStackedChangeMergedTheRevertedCommit() throws Exception {
     String first = shared.commit("first", main, "First", "first=1");
     String mistake = shared.commit("main", main, "Mistake", "price=90");
