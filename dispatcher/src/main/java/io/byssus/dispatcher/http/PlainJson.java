@@ -1,24 +1,41 @@
 package io.byssus.dispatcher.http;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.google.gson.Gson;
-import com.google.gson.GsonBuilder;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
+import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
 import com.google.gson.JsonPrimitive;
-import com.google.gson.Strictness;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.byssus.model.ByssusException;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 
 /** Prints responses as ordinary JSON: numbers are numbers, and stored JSON is not quoted. */
 final class PlainJson {
-  private static final Gson STRICT = new GsonBuilder().setStrictness(Strictness.STRICT).create();
+  private static final Gson GSON = new Gson();
+
+  /** Gson's parser rejects some valid integers, such as 10 times 2^64. */
+  private static final JsonFactory JSON =
+      JsonFactory.builder()
+          .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+          .streamReadConstraints(
+              StreamReadConstraints.builder()
+                  .maxNestingDepth(255)
+                  .maxNameLength(Integer.MAX_VALUE)
+                  .maxNumberLength(Integer.MAX_VALUE)
+                  .build())
+          .build();
 
   /** The field that plain routes return as a header instead. */
   static final String RESULT_AGE = "result_age_ms";
@@ -51,16 +68,42 @@ final class PlainJson {
     if (value instanceof Message nested) {
       return of(nested, jsonFields);
     }
-    return STRICT.toJsonTree(value instanceof EnumValueDescriptor named ? named.getName() : value);
+    return GSON.toJsonTree(value instanceof EnumValueDescriptor named ? named.getName() : value);
   }
 
   /** Empty text is null. Text that is not JSON, or has more than 255 levels, stays a string. */
   private static JsonElement parse(String text) {
-    try {
-      return STRICT.fromJson(text, JsonElement.class);
-    } catch (JsonParseException e) {
+    try (JsonParser parser = JSON.createParser(text)) {
+      JsonElement value = parser.nextToken() == null ? JsonNull.INSTANCE : value(parser);
+      return parser.nextToken() == null ? value : new JsonPrimitive(text);
+    } catch (IOException e) {
       return new JsonPrimitive(text);
     }
+  }
+
+  private static JsonElement value(JsonParser parser) throws IOException {
+    return switch (parser.currentToken()) {
+      case START_OBJECT -> {
+        JsonObject object = new JsonObject();
+        for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+          parser.nextToken();
+          object.add(name, value(parser));
+        }
+        yield object;
+      }
+      case START_ARRAY -> {
+        JsonArray array = new JsonArray();
+        while (parser.nextToken() != JsonToken.END_ARRAY) {
+          array.add(value(parser));
+        }
+        yield array;
+      }
+      case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT ->
+          new JsonPrimitive(new WrittenNumber(parser.getText()));
+      case VALUE_TRUE, VALUE_FALSE -> new JsonPrimitive(parser.getBooleanValue());
+      case VALUE_NULL -> JsonNull.INSTANCE;
+      default -> new JsonPrimitive(parser.getText());
+    };
   }
 
   /** Splits one JSON value, a JSON array or JSON Lines into events, which the RPC validates. */
@@ -69,17 +112,34 @@ final class PlainJson {
       throw ByssusException.invalid("body", "must be JSON in UTF-8");
     }
     String text = body.toStringUtf8().replaceFirst("^\uFEFF", "").strip();
-    JsonElement whole = parse(text);
-    if (whole instanceof JsonArray events) {
-      return events.asList().stream().map(JsonElement::toString).toList();
-    }
     if (text.startsWith("[")) {
-      throw ByssusException.invalid(
-          "body", "starts like a JSON array, but is not one; check that it is complete");
+      return items(text);
     }
-    return whole instanceof JsonObject
+    return parse(text) instanceof JsonObject
         ? List.of(text)
         : text.lines().filter(line -> !line.isBlank()).toList();
+  }
+
+  /** The items of a JSON array, as they were written. */
+  private static List<String> items(String array) {
+    List<String> items = new ArrayList<>();
+    try (JsonParser parser = JSON.createParser(array)) {
+      parser.nextToken();
+      while (parser.nextToken() != JsonToken.END_ARRAY) {
+        int start = (int) parser.currentTokenLocation().getCharOffset();
+        parser.skipChildren().finishToken();
+        items.add(array.substring(start, (int) parser.currentLocation().getCharOffset()));
+      }
+      if (parser.nextToken() != null) {
+        throw ByssusException.invalid("body", "has more text after the JSON array");
+      }
+      return items;
+    } catch (IOException e) {
+      throw ByssusException.invalid(
+          "body",
+          "starts like a JSON array, but its item %d is incomplete or invalid"
+              .formatted(items.size() + 1));
+    }
   }
 
   /** Adds text, or Base64 under a longer name if the bytes are not UTF-8. */
@@ -88,6 +148,42 @@ final class PlainJson {
       json.addProperty(name, bytes.toStringUtf8());
     } else {
       json.addProperty(name + "Base64", Base64.getEncoder().encodeToString(bytes.toByteArray()));
+    }
+  }
+
+  /** A number that is printed as it was written. */
+  private static final class WrittenNumber extends Number {
+    private static final long serialVersionUID = 1;
+
+    private final String text;
+
+    WrittenNumber(String text) {
+      this.text = text;
+    }
+
+    @Override
+    public int intValue() {
+      return (int) longValue();
+    }
+
+    @Override
+    public long longValue() {
+      return new BigDecimal(text).longValue();
+    }
+
+    @Override
+    public float floatValue() {
+      return Float.parseFloat(text);
+    }
+
+    @Override
+    public double doubleValue() {
+      return Double.parseDouble(text);
+    }
+
+    @Override
+    public String toString() {
+      return text;
     }
   }
 }
