@@ -20,7 +20,10 @@ import java.util.function.Supplier;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.RecordBatchTooLargeException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
 
 /**
  * Writes events for callers who do not speak Kafka, into topics that definitions read and no
@@ -50,8 +53,8 @@ final class EventSender implements AutoCloseable {
   /**
    * Writes events; returns when all are stored.
    *
-   * @throws ByssusException INVALID_REQUEST where no definition reads the topic; LOG_UNAVAILABLE,
-   *     with some of them stored perhaps
+   * @throws ByssusException INVALID_REQUEST where no definition reads the topic, or it refuses an
+   *     event; LOG_UNAVAILABLE, with some of them stored perhaps
    */
   void send(String topic, List<byte[]> events) throws InterruptedException {
     KafkaProducer<byte[], byte[]> open = null;
@@ -70,8 +73,24 @@ final class EventSender implements AutoCloseable {
       throw notStored("the Kafka producer stopped responding", e);
     } catch (ExecutionException | KafkaException e) {
       forget(topic);
-      throw notStored((e instanceof ExecutionException ? e.getCause() : e).getMessage(), e);
+      Throwable cause = e instanceof ExecutionException ? e.getCause() : e;
+      if (cause instanceof RecordTooLargeException
+          || cause instanceof RecordBatchTooLargeException) {
+        throw refused(topic, cause, "raise the topic's max.message.bytes, or send smaller events");
+      } else if (cause instanceof InvalidRecordException) {
+        throw refused(
+            topic, cause, "events are sent without keys, so the topic must not be compacted");
+      }
+      throw notStored(cause.getMessage(), e);
     }
+  }
+
+  /** A retry would fail again, and would repeat the events that were stored. */
+  private static ByssusException refused(String topic, Throwable cause, String advice) {
+    return ByssusException.invalid(
+        "events",
+        "include one that topic %s refuses (%s); %s. The other events may be stored"
+            .formatted(topic, cause.getMessage(), advice));
   }
 
   private static ByssusException notStored(String reason, Exception cause) {

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -22,8 +23,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Sending to a topic that is missing, with a real broker. */
+/** Sending to a topic that is missing or refuses events, with a real broker. */
 @Tag("integration")
 final class EventSenderTest {
   private static final List<byte[]> EVENTS = Collections.nCopies(1_000, new byte[1]);
@@ -55,6 +58,21 @@ final class EventSenderTest {
       assertEquals(
           EVENTS.size(),
           topics.ends(topics.partitions("taps")).values().stream().mapToLong(end -> end).sum());
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"max.message.bytes,100000", "cleanup.policy,compact"})
+  void anEventThatTheTopicAlwaysRefusesIsNotRetryable(String setting, String value) {
+    byte[] large = new byte[300_000];
+    new Random(1).nextBytes(large);
+    try (Topics topics = kafka.topics("test");
+        var sender = new EventSender(kafka, () -> "test", topic -> {}, Duration.ofSeconds(30))) {
+      topics.create(value, 1, Map.of(setting, value));
+      var failure =
+          assertThrows(
+              ByssusException.class, () -> sender.send(value, List.of(new byte[1], large)));
+      assertEquals(ErrorCode.INVALID_REQUEST, failure.code(), failure::getMessage);
     }
   }
 

@@ -157,6 +157,16 @@ final class EventReaderTest {
   }
 
   @Test
+  void anIdWithAnUnpairedSurrogateIsRejected() {
+    try (var trial = trial("{topic: a, id: event.id}")) {
+      trial.add("a", null, bytes("{\"user\":1,\"time\":0,\"id\":\"a\\ud83d\\ude00\"}"));
+      assertEquals(1, results(trial).size());
+      trial.add("a", null, bytes("{\"user\":1,\"time\":0,\"id\":\"a\\ud83d\"}"));
+      assertProblem(trial, "its id contains half of a UTF-16 surrogate pair");
+    }
+  }
+
+  @Test
   void aTimeMayLieOnlySoFarAhead() {
     try (var trial = trial("sources: [{topic: a}, {topic: b, maxAhead: 400d}]")) {
       String event = "{\"user\":1,\"time\":\"%s\"}";
