@@ -1,5 +1,6 @@
 package io.byssus.controlplane.members;
 
+import com.google.common.primitives.Longs;
 import io.byssus.clustermap.PeerChannel;
 import io.byssus.clustermap.PeerCredentials;
 import io.byssus.clustermap.tls.CertificateName;
@@ -13,6 +14,8 @@ import io.byssus.proto.internal.v1.GroupMember;
 import io.byssus.proto.internal.v1.GroupServiceGrpc;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
+import io.grpc.Context;
+import io.grpc.Deadline;
 import io.grpc.Grpc;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
@@ -31,6 +34,7 @@ import org.slf4j.LoggerFactory;
 public record MemberProbe(PeerCredentials credentials) {
   private static final Logger log = LoggerFactory.getLogger(MemberProbe.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration MAX_TIMEOUT = Duration.ofSeconds(15);
 
   /** The descriptions of those members that respond under their own id. */
   List<DescribeMemberResponse> describeAll(List<GroupMember> members) {
@@ -58,7 +62,7 @@ public record MemberProbe(PeerCredentials credentials) {
       ClientCall<DescribeMemberRequest, DescribeMemberResponse> call =
           channel.newCall(
               GroupServiceGrpc.getDescribeMemberMethod(),
-              CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
+              CallOptions.DEFAULT.withDeadlineAfter(timeoutMillis(), TimeUnit.MILLISECONDS));
       DescribeMemberResponse response =
           ClientCalls.blockingUnaryCall(call, DescribeMemberRequest.getDefaultInstance());
       if (credentials.isTls()) {
@@ -71,6 +75,16 @@ public record MemberProbe(PeerCredentials credentials) {
     } finally {
       channel.shutdownNow();
     }
+  }
+
+  /**
+   * A process that has just started can take seconds for its first TLS handshake. An operator's
+   * request therefore waits for most of its deadline, and keeps the rest for reporting a failure.
+   */
+  private static long timeoutMillis() {
+    Deadline request = Context.current().getDeadline();
+    long available = request == null ? 0 : request.timeRemaining(TimeUnit.MILLISECONDS) * 3 / 4;
+    return Longs.constrainToRange(available, TIMEOUT.toMillis(), MAX_TIMEOUT.toMillis());
   }
 
   /** TLS verifies only the host name, which the certificates of other roles can have too. */

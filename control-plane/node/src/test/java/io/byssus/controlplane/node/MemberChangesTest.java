@@ -38,6 +38,10 @@ import io.byssus.runtime.certs.CertificateTree;
 import io.byssus.snapshots.BackupStore;
 import io.byssus.snapshots.ObjectStore;
 import io.byssus.snapshots.StoreConfig;
+import io.byssus.testkit.proxy.Direction;
+import io.byssus.testkit.proxy.FaultProxy;
+import io.byssus.testkit.proxy.Passage;
+import io.byssus.testkit.proxy.ProxyLoop;
 import io.grpc.Server;
 import io.grpc.TlsServerCredentials;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
@@ -112,7 +116,7 @@ final class MemberChangesTest {
       group.node(0).group().snapshot().get(20, TimeUnit.SECONDS);
     }
     int joiner = joiner();
-    add(joiner);
+    addSlowly(joiner);
     awaitMembers(2);
 
     remove("cp-0");
@@ -300,6 +304,16 @@ final class MemberChangesTest {
 
   private void add(int member) {
     add(group.member(member).address().toString());
+  }
+
+  /** The member needs two round trips, or four seconds, to describe itself. */
+  private void addSlowly(int member) throws Exception {
+    var target = new InetSocketAddress("127.0.0.1", group.member(member).address().port());
+    try (ProxyLoop loop = new ProxyLoop();
+        FaultProxy slow = loop.open(new InetSocketAddress("127.0.0.1", 0), target)) {
+      slow.set(Direction.FROM_TARGET, Passage.late(Duration.ofSeconds(2)));
+      add("127.0.0.1:" + slow.port());
+    }
   }
 
   private void add(String address) {
