@@ -97,6 +97,18 @@ public final class JsonValues {
     }
   }
 
+  /** Whether a text has no unpaired surrogate, which JSON can escape but UTF-8 cannot encode. */
+  public static boolean isUnicode(String text) {
+    for (int i = 0; i < text.length(); ) {
+      int codePoint = text.codePointAt(i);
+      if (codePoint >= Character.MIN_SURROGATE && codePoint <= Character.MAX_SURROGATE) {
+        return false;
+      }
+      i += Character.charCount(codePoint);
+    }
+    return true;
+  }
+
   private static IllegalArgumentException invalid(IOException e) {
     String reason =
         String.valueOf(e.getMessage())

@@ -11,6 +11,7 @@ import com.google.common.base.Utf8;
 import io.byssus.changes.database.Row;
 import io.byssus.client.Key;
 import io.byssus.client.StoredRecord;
+import io.byssus.expressions.JsonValues;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableRecord;
 import io.byssus.tables.namespace.NamespaceOrigin;
@@ -129,19 +130,13 @@ final class RecordRows {
     return switch (token) {
       case FIELD_NAME ->
           parser.getTextLength() <= MAX_NAME_LENGTH
-              && isUnicode(parser.getText())
+              && JsonValues.isUnicode(parser.getText())
               && !(parser.getParsingContext().getParent().inRoot()
                   && RESERVED.contains(parser.getText()));
-      case VALUE_STRING -> isUnicode(parser.getText());
+      case VALUE_STRING -> JsonValues.isUnicode(parser.getText());
       case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> parser.getTextLength() <= MAX_NUMBER_LENGTH;
       default -> true;
     };
-  }
-
-  /** JSON escapes can denote unpaired surrogates, which UTF-8 cannot encode. */
-  private static boolean isUnicode(String text) {
-    return text.codePoints()
-        .noneMatch(c -> c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE);
   }
 
   /** Returns an object with the key columns and more fields; null if those cannot be written. */

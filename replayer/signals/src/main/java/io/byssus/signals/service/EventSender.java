@@ -53,8 +53,9 @@ final class EventSender implements AutoCloseable {
   /**
    * Writes events; returns when all are stored.
    *
-   * @throws ByssusException INVALID_REQUEST where no definition reads the topic, or it refuses an
-   *     event; LOG_UNAVAILABLE, with some of them stored perhaps
+   * @throws ByssusException INVALID_REQUEST if no definition reads the topic, or the topic refuses
+   *     an event; LOG_UNAVAILABLE if Kafka fails. Some events may be stored after a refusal or a
+   *     failure.
    */
   void send(String topic, List<byte[]> events) throws InterruptedException {
     KafkaProducer<byte[], byte[]> open = null;

@@ -1,6 +1,7 @@
 package io.byssus.signals.topology;
 
 import com.google.protobuf.NullValue;
+import io.byssus.expressions.JsonValues;
 import io.byssus.expressions.ValueType;
 import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.EventSpec;
@@ -61,7 +62,8 @@ final class KeyReader {
   Optional<String> read(Map<String, Object> variables) throws BadEventException {
     Object value = expression.compiled().evaluate(variables);
     if (value instanceof String text) {
-      if (hasUnpairedSurrogate(text)) {
+      // In UTF-8, different keys with unpaired surrogates would become equal.
+      if (!JsonValues.isUnicode(text)) {
         throw new BadEventException("its " + what + " contains half of a UTF-16 surrogate pair");
       }
       boolean isDecimal = numbers.kind() == ValueType.Kind.DECIMAL && Values.isDecimal(text);
@@ -76,17 +78,5 @@ final class KeyReader {
       throw new BadEventException("its " + what + " must be a string or an integer, got " + value);
     }
     return text;
-  }
-
-  /** UTF-8 has a question mark for each, so different keys would become equal. */
-  private static boolean hasUnpairedSurrogate(String text) {
-    for (int i = 0; i < text.length(); ) {
-      int codePoint = text.codePointAt(i);
-      if (codePoint >= Character.MIN_SURROGATE && codePoint <= Character.MAX_SURROGATE) {
-        return true;
-      }
-      i += Character.charCount(codePoint);
-    }
-    return false;
   }
 }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import io.byssus.expressions.JsonValues;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -97,13 +98,6 @@ record FieldValue(JsonToken token, String text) {
 
   /** Whether a key can hold it. UTF-8 cannot represent an unpaired surrogate. */
   boolean isScalar() {
-    for (int i = 0; i < text.length(); ) {
-      int codePoint = text.codePointAt(i);
-      if (codePoint >= Character.MIN_SURROGATE && codePoint <= Character.MAX_SURROGATE) {
-        return false;
-      }
-      i += Character.charCount(codePoint);
-    }
-    return token.isScalarValue();
+    return JsonValues.isUnicode(text) && token.isScalarValue();
   }
 }
