@@ -204,7 +204,7 @@ final class RefusedWritesTest {
     awaitOutput("kv get copy-orders 17", "customer");
     imported.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS).expect(0, "waiting: shard");
     awaitOutput("kv get plain imported", "late");
-    awaitOutput("admin status", "the cluster is healthy");
+    patiently().untilAsserted(() -> assertEquals(List.of(), problems()));
   }
 
   @Test
@@ -268,6 +268,17 @@ final class RefusedWritesTest {
 
   private static ConditionFactory patiently() {
     return await().atMost(TIMEOUT).pollInterval(Duration.ofSeconds(1));
+  }
+
+  /** The risks and faults, except for Kafka's disk: that is the machine's, which may be full. */
+  private static List<String> problems() {
+    CommandResult status = run("admin status");
+    assertTrue(status.out().startsWith("the cluster is "), status::toString);
+    return status
+        .out()
+        .lines()
+        .filter(line -> line.matches("(risk|fault): (?!the disk of Kafka broker).*"))
+        .toList();
   }
 
   private static void awaitOutput(String command, String text) {
