@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.client.ByssusClient;
 import io.byssus.client.Consistency;
+import io.byssus.client.IndeterminateException;
 import io.byssus.client.Key;
 import io.byssus.client.Namespace;
 import io.byssus.client.NotWrittenException;
@@ -31,11 +32,13 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
@@ -211,20 +214,25 @@ final class RefusedWritesTest {
   @Order(3)
   void withoutTheControlPlaneAFastWriterIsRefusedBeforeAnyReplicaHalts() throws Exception {
     cluster.processes().process("control-plane-1").kill();
-    AtomicInteger written = new AtomicInteger();
+    Set<Key> written = ConcurrentHashMap.newKeySet();
+    // A write is indeterminate if an attempt had no response, even if a later one was refused.
+    Set<Key> indeterminate = ConcurrentHashMap.newKeySet();
     AtomicReference<RuntimeException> refusal = new AtomicReference<>();
     Random random = new Random(1);
     try (StreamedWriter writer = plain.writer(WriterOptions.defaults())) {
       for (int i = 0; i < 3_000 && refusal.get() == null; i++) {
         byte[] value = new byte[100_000];
         random.nextBytes(value);
+        Key key = Key.of("large", Integer.toString(i));
         writer.put(
-            Key.of("large", Integer.toString(i)),
+            key,
             value,
             OperationOptions.defaults(),
             (result, failure) -> {
               if (failure == null) {
-                written.incrementAndGet();
+                written.add(key);
+              } else if (failure instanceof IndeterminateException) {
+                indeterminate.add(key);
               } else if (failure.getMessage().contains("nearly full")) {
                 refusal.set(failure);
               }
@@ -232,7 +240,7 @@ final class RefusedWritesTest {
       }
     }
     assertTrue(refusal.get() instanceof NotWrittenException, String.valueOf(refusal.get()));
-    assertTrue(written.get() > 300, written + " records of 100 kB were written");
+    assertTrue(written.size() > 300, written.size() + " records of 100 kB were written");
     cluster.processes().start("control-plane-1");
     cluster.processes().awaitReady(TIMEOUT);
     patiently()
@@ -240,13 +248,12 @@ final class RefusedWritesTest {
             () ->
                 assertFalse(
                     run("admin shards").expect(0, "caught-up").output().contains("halted")));
-    int stored = 0;
+    Set<Key> stored = new HashSet<>();
     try (var records = plain.scan(Scan.of("large"), LATEST)) {
-      for (; records.hasNext(); records.next()) {
-        stored++;
-      }
+      records.forEachRemaining(record -> stored.add(record.key()));
     }
-    assertEquals(written.get(), stored);
+    stored.removeAll(indeterminate);
+    assertEquals(written, stored);
   }
 
   private static void fillAll() throws IOException {
