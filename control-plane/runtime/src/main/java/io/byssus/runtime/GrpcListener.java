@@ -124,6 +124,7 @@ public final class GrpcListener implements AutoCloseable {
       }
       server.shutdownNow();
       server.awaitTermination(END_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+      PortRelease.await(address);
     } catch (InterruptedException e) {
       server.shutdownNow();
       Thread.currentThread().interrupt();

@@ -89,6 +89,7 @@ public final class HttpListener implements AutoCloseable {
   public void close() {
     channels.close().awaitUninterruptibly();
     end(thread);
+    PortRelease.await(address);
   }
 
   private static void end(EventLoopGroup thread) {
