@@ -5,7 +5,7 @@ import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.SocketException;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -54,7 +54,9 @@ public final class FreePorts implements AutoCloseable {
 
   /** Returns whether a server could listen on a loopback port now. */
   public static boolean isFree(int port) {
-    try (ServerSocket socket = new ServerSocket()) {
+    // A starting child process holds a copy of the probe. That blocks no bind unless it listens.
+    try (Socket socket = new Socket()) {
+      socket.setReuseAddress(true);
       socket.bind(new InetSocketAddress(HOST, port));
       return true;
     } catch (IOException e) {

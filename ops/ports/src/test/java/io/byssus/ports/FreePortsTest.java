@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,6 +45,26 @@ class FreePortsTest {
       assertNotEquals(first, firstAt(time));
     }
     assertEquals(first, firstAt(time));
+  }
+
+  @Test
+  void aProbeLeavesThePortFreeWhileChildProcessesStart() throws Exception {
+    var children =
+        new FutureTask<Void>(
+            () -> {
+              for (int i = 0; i < 50; i++) {
+                new ProcessBuilder("true").start().waitFor();
+              }
+              return null;
+            });
+    try (FreePorts ports = new FreePorts()) {
+      int port = ports.next();
+      new Thread(children).start();
+      do {
+        assertTrue(FreePorts.isFree(port));
+      } while (!children.isDone());
+    }
+    children.get();
   }
 
   @Test
