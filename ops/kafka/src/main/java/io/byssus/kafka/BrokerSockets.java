@@ -6,6 +6,8 @@ import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.channels.ServerSocketChannel;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.server.ServerSocketFactory;
 
 /**
@@ -14,6 +16,8 @@ import org.apache.kafka.server.ServerSocketFactory;
  */
 final class BrokerSockets implements ServerSocketFactory, AutoCloseable {
   private static final int BACKLOG = 50;
+  private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration RELEASE_INTERVAL = Duration.ofMillis(10);
 
   private final ServerSocketChannel client;
   private final ServerSocketChannel controller;
@@ -52,8 +56,17 @@ final class BrokerSockets implements ServerSocketFactory, AutoCloseable {
 
   @Override
   public void close() throws IOException {
+    int port = clientPort();
     try (client) {
       controller.close();
+    }
+    // A child process that is being started holds a copy of the socket for a moment.
+    long deadline = System.nanoTime() + RELEASE_TIMEOUT.toNanos();
+    while (!FreePorts.isFree(port)) {
+      if (System.nanoTime() - deadline > 0 || Thread.currentThread().isInterrupted()) {
+        throw new IOException("port " + port + " is still in use after its socket was closed");
+      }
+      LockSupport.parkNanos(RELEASE_INTERVAL.toNanos());
     }
   }
 
