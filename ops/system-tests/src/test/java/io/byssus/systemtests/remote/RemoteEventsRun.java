@@ -188,17 +188,21 @@ final class RemoteEventsRun {
   }
 
   /** Waits until the newest generations serve, and the webhooks have delivered up to now. */
-  private static void awaitCurrent(ByssusClient client) {
+  private void awaitCurrent(ByssusClient client) {
     Instant now = Instant.now();
     waiting("current results")
         .untilAsserted(
             () -> {
               for (String session : SESSIONS) {
+                Instant asOf = asOf(client, "Sink", session + "-ends");
                 assertFalse(
-                    asOf(client, "Sink", session + "-ends").isBefore(now),
-                    () -> client.definitions().list().toString());
+                    asOf.isBefore(now),
+                    () ->
+                        "%s-ends is as of %s, before %s: %s"
+                            .formatted(session, asOf, now, client.definitions().list()));
               }
             });
+    System.out.printf("current after %d s%n", Duration.between(now, Instant.now()).toSeconds());
   }
 
   private static Instant asOf(ByssusClient client, String kind, String name) {
@@ -305,13 +309,14 @@ final class RemoteEventsRun {
     }
   }
 
-  private static void await(String what, Callable<Boolean> condition) {
+  private void await(String what, Callable<Boolean> condition) {
     waiting(what).until(condition);
   }
 
-  private static ConditionFactory waiting(String what) {
+  private ConditionFactory waiting(String what) {
+    // The long run saturates two cores, so its backlog after the kills shrinks slowly.
     return Awaitility.await(what)
-        .atMost(Duration.ofMinutes(5))
+        .atMost(Duration.ofMinutes(plan.allPhases ? 15 : 5))
         .pollInterval(Duration.ofSeconds(1))
         .ignoreExceptionsMatching(Retryable::isTransientOrAbsent);
   }
