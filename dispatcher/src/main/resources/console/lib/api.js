@@ -79,7 +79,7 @@ export async function* stream(method, request, signal) {
   /** @param {number} length */
   async function take(length) {
     const bytes = new Uint8Array(length);
-    for (let filled = 0; filled < length; ) {
+    for (let filled = 0; filled < length;) {
       if (chunk.length === 0) {
         const next = await reader.read().catch((error) => Promise.reject(disconnected(error, signal)));
         if (next.done) throw disconnected();

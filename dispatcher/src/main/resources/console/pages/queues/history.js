@@ -60,7 +60,7 @@ export function History({ queue, end, query }) {
 async function readEvents(queue, to, signal) {
   const from = Math.max(0, to - PAGE_SIZE);
   const all = /** @type {RecordedEvent[]} */ ([]);
-  for (let next = from; next < to; ) {
+  for (let next = from; next < to;) {
     const { events } = await call(
       'byssus.mergequeue.v1.MergeQueueService/ListEvents',
       { queue, fromOffset: `${next}` },
