@@ -3,8 +3,8 @@
 #   docker build -f deploy/Dockerfile -t byssus:VERSION .
 
 # A JDK, because the JRE lacks jcmd. The digest is that of the index for all platforms.
-ARG TEMURIN=eclipse-temurin:17.0.20_8-jdk-noble@sha256:1acf864adb20be14ffa9039e44ba4c8e120e78a14492e67d67eafc6d5b52219a
-# BASE needs Java 17 or newer, glibc, libstdc++, sh, sed, grep, find and coreutils.
+ARG TEMURIN=eclipse-temurin:25.0.5.1_2-jdk-noble@sha256:c7eef3dfeb81468533ea48c67bddaa8c7ca916454259e4d0d734d12bcff8e125
+# BASE needs Java 25 or newer, glibc, libstdc++, sh, sed, grep, find and coreutils.
 ARG BASE=${TEMURIN}
 # JDK only prepares the files: its jar tool removes RocksDB's libraries for other systems.
 ARG JDK=${TEMURIN}

@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.byssus.runtime.DataDirectory;
 import io.byssus.testkit.Program;
 import java.io.IOException;
+import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,15 +22,18 @@ import org.opentest4j.TestAbortedException;
  * which has only loopback, and one mount namespace, so no mount outlives the test.
  */
 final class Buildah implements AutoCloseable {
-  /** Debian's JDK, in place of the Temurin image, which only a registry has. */
+  /** Debian with this JVM's JDK, in place of the Temurin image, which only a registry has. */
   static final String BASE = "localhost/byssus-test-base";
 
   private static final Duration TIMEOUT = Duration.ofMinutes(15);
-  private static final String PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+  private static final String JDK = "/opt/java/openjdk";
+  private static final String PATH =
+      JDK + "/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
   private final String buildah = Program.BUILDAH.require();
   private final Path directory;
-  private final Path baseStore = Program.cache(System.getenv()).resolve("image-base-bookworm-17");
+  private final Path baseStore =
+      Program.cache(System.getenv()).resolve("image-base-bookworm-" + Runtime.version());
   private final Process namespaces;
 
   /** Skips the calling test without root. */
@@ -48,7 +53,7 @@ final class Buildah implements AutoCloseable {
     }
   }
 
-  /** Creates {@link #BASE} from Debian's packages, unless an earlier run has cached it. */
+  /** Creates {@link #BASE}, unless an earlier run has cached it. */
   void requireBase() throws IOException, InterruptedException {
     if (Files.exists(baseStore)) {
       return;
@@ -58,14 +63,16 @@ final class Buildah implements AutoCloseable {
         List.of(
             Program.BUILDAH.require("mmdebstrap"),
             "--variant=essential",
-            "--include=openjdk-17-jdk-headless",
+            "--include=libstdc++6",
             "bookworm",
             archive));
+    Path jdk = copyJdk();
     Path store =
         Files.createTempDirectory(Files.createDirectories(baseStore.getParent()), "image-base-");
     try {
       run(inStore(store, "run-base", "from", "--name", "base", "scratch"));
       run(inStore(store, "run-base", "add", "base", archive, "/"));
+      run(inStore(store, "run-base", "copy", "base", jdk.toString(), JDK));
       run(inStore(store, "run-base", "config", "--env", "PATH=" + PATH, "base"));
       run(inStore(store, "run-base", "commit", "--rm", "base", BASE));
       run(inside(List.of("sh", "-c", "umount \"$0\" || true", store + "/overlay")));
@@ -73,6 +80,21 @@ final class Buildah implements AutoCloseable {
     } finally {
       DataDirectory.deleteTree(store);
     }
+  }
+
+  /**
+   * Copies this JVM's JDK with files in place of symbolic links, since packaged JDKs link to /etc.
+   * Dangling links, such as one to sources that are not installed, are omitted.
+   */
+  private Path copyJdk() throws IOException {
+    Path home = Path.of(System.getProperty("java.home"));
+    Path copy = directory.resolve("jdk");
+    try (Stream<Path> files = Files.walk(home, FileVisitOption.FOLLOW_LINKS)) {
+      for (Path file : files.filter(Files::exists).toList()) {
+        Files.copy(file, copy.resolve(home.relativize(file)), StandardCopyOption.COPY_ATTRIBUTES);
+      }
+    }
+    return copy;
   }
 
   /** The command line that runs buildah with these arguments. */

@@ -207,7 +207,7 @@ final class ChartTest {
   void theBaseImageIsAJdkThatIsPinnedByItsDigest() throws Exception {
     assertLinesMatch(
         List.of(
-            "ARG TEMURIN=\\S+-jdk-\\w+@sha256:[0-9a-f]{64}",
+            "ARG TEMURIN=eclipse-temurin:25\\S*-jdk-\\w+@sha256:[0-9a-f]{64}",
             "ARG BASE=${TEMURIN}",
             "ARG JDK=${TEMURIN}",
             "FROM ${JDK} AS files",
