@@ -67,60 +67,63 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
+    <!-- For modules that run in the user's JVM: the SDK and the Spark and Connect plug-ins. See decision 0119. -->
+    <library.release>17</library.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- One set, proved together. Raise one at a time. -->
-    <grpc.version>1.83.1</grpc.version>
-    <protobuf.version>4.36.1</protobuf.version>
-    <kafka.version>4.3.2</kafka.version>
-    <jraft.version>1.3.15.bugfix</jraft.version>
+    <!-- One set, proved together. Decision 0119 explains those that are not the latest release. -->
+    <grpc.version>1.86.0</grpc.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <kafka.version>4.4.0</kafka.version>
+    <jraft.version>1.4.1</jraft.version>
+    <!-- The version that Kafka Streams is compiled against. -->
     <rocksdb.version>10.1.3</rocksdb.version>
-    <netty.version>4.2.18.Final</netty.version>
-    <guava.version>33.6.0-jre</guava.version>
-    <gson.version>2.14.0</gson.version>
-    <jna.version>5.18.1</jna.version>
-    <commons-io.version>2.20.0</commons-io.version>
-    <errorprone-annotations.version>2.50.0</errorprone-annotations.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <guava.version>33.8.0-jre</guava.version>
+    <gson.version>2.15.0</gson.version>
+    <jna.version>5.19.1</jna.version>
+    <commons-io.version>2.22.0</commons-io.version>
+    <errorprone-annotations.version>2.54.0</errorprone-annotations.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <micrometer.version>1.17.2</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <caffeine.version>3.3.1</caffeine.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.5.18</logback.version>
+    <logback.version>1.6.10</logback.version>
+    <log4j.version>2.26.1</log4j.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jmh.version>1.37</jmh.version>
     <picocli.version>4.7.7</picocli.version>
     <!-- Spark's version: hourly ingestion runs client-sdk/events with Spark's Avro. -->
     <avro.version>1.12.1</avro.version>
-    <!-- The version that gRPC brings. -->
-    <common-protos.version>2.64.1</common-protos.version>
-    <jackson.version>2.22.3</jackson.version>
-    <snakeyaml-engine.version>2.10</snakeyaml-engine.version>
-    <nimbus-jose-jwt.version>10.11.1</nimbus-jose-jwt.version>
+    <common-protos.version>2.85.0</common-protos.version>
+    <jackson.version>2.23.1</jackson.version>
+    <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
+    <nimbus-jose-jwt.version>10.11.2</nimbus-jose-jwt.version>
     <commons-csv.version>1.14.1</commons-csv.version>
     <java-diff-utils.version>4.18</java-diff-utils.version>
     <junit.version>6.1.3</junit.version>
-    <parquet-floor.version>1.64</parquet-floor.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <standardwebhooks.version>1.1.1</standardwebhooks.version>
-    <selenium.version>4.53.0</selenium.version>
+    <parquet-floor.version>2.4</parquet-floor.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <standardwebhooks.version>1.3.0</standardwebhooks.version>
+    <selenium.version>4.55.0</selenium.version>
     <jqwik.version>1.10.1</jqwik.version>
-    <lz4.version>1.11.4</lz4.version>
-    <surefire.version>3.6.0</surefire.version>
-    <debezium.version>3.5.0.Final</debezium.version>
+    <lz4.version>1.17.1</lz4.version>
+    <surefire.version>3.7.0</surefire.version>
+    <debezium.version>3.8.0.Final</debezium.version>
     <mariadb.version>11.4.5</mariadb.version>
-    <mariadb-client.version>3.5.3</mariadb-client.version>
-    <postgresql-client.version>42.7.13</postgresql-client.version>
-    <cel.version>0.14.0</cel.version>
+    <mariadb-client.version>4.0.0</mariadb-client.version>
+    <postgresql-client.version>42.7.15</postgresql-client.version>
+    <cel.version>0.15.0</cel.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <jedis.version>6.2.0</jedis.version>
-    <aws.version>2.59.7</aws.version>
+    <jedis.version>8.0.2</jedis.version>
+    <aws.version>2.61.10</aws.version>
     <htm.version>3.1.1</htm.version>
     <uplot.version>1.6.30</uplot.version>
-    <jersey.version>3.1.10</jersey.version>
-    <errorprone.version>2.42.0</errorprone.version>
-    <google-java-format.version>1.28.0</google-java-format.version>
+    <jersey.version>3.1.12</jersey.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <google-java-format.version>1.36.1</google-java-format.version>
 
     <!-- A module that sets this to javac-with-errorprone is checked by Error Prone, tests too. Every new one does. -->
     <maven.compiler.compilerId>javac</maven.compiler.compilerId>
@@ -142,7 +145,6 @@
     <test.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:CompileThresholdScaling=0.25 -XX:C1MaxInlineSize=20 -XX:C1MaxInlineLevel=4</test.compiler>
     <test.verifier>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.verifier>
     <test.pages/>
-    <test.jvm.extra/>
     <test.jvm.module/>
 
     <!-- Tags alone assign a test to a tier; *Test and *IT classes are treated alike.
@@ -168,7 +170,7 @@
     <test.list-classes>false</test.list-classes>
     <!-- A test method that takes longer is interrupted, after a thread dump. -->
     <test.timeout>30m</test.timeout>
-    <argLine>-Xmx${test.heap} ${test.compiler} ${test.verifier} ${test.pages} -DBYSSUS_LOG_LEVEL=${test.log} -Druns=${runs} -Dtest.new-seeds=${test.new-seeds} -Djunit.jupiter.execution.timeout.default=${test.timeout} -Djunit.jupiter.execution.timeout.threaddump.enabled=true -XX:+UseSerialGC -XX:MetaspaceSize=256m --enable-native-access=ALL-UNNAMED -Dcom.google.protobuf.use_unsafe_pre22_gencode ${test.jvm.extra} ${test.jvm.tier} ${test.jvm.module}</argLine>
+    <argLine>-Xmx${test.heap} ${test.compiler} ${test.verifier} ${test.pages} -DBYSSUS_LOG_LEVEL=${test.log} -Druns=${runs} -Dtest.new-seeds=${test.new-seeds} -Djunit.jupiter.execution.timeout.default=${test.timeout} -Djunit.jupiter.execution.timeout.threaddump.enabled=true -XX:+UseSerialGC -XX:MetaspaceSize=256m --enable-native-access=ALL-UNNAMED -Dcom.google.protobuf.use_unsafe_pre22_gencode --sun-misc-unsafe-memory-access=allow ${test.jvm.tier} ${test.jvm.module}</argLine>
   </properties>
 
   <dependencyManagement>
@@ -389,6 +391,28 @@
         <groupId>commons-io</groupId>
         <artifactId>commons-io</artifactId>
         <version>${commons-io.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.luben</groupId>
+        <artifactId>zstd-jni</artifactId>
+        <version>1.6.0-3</version>
+      </dependency>
+      <dependency>
+        <groupId>org.xerial.snappy</groupId>
+        <artifactId>snappy-java</artifactId>
+        <version>1.1.10.8</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.code.findbugs</groupId>
+        <artifactId>jsr305</artifactId>
+        <version>3.0.2</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.logging.log4j</groupId>
+        <artifactId>log4j-bom</artifactId>
+        <version>${log4j.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
       </dependency>
       <!-- Pinned: what JRaft asks for has no native library for macOS on arm64. -->
       <dependency>
@@ -678,7 +702,7 @@
       <dependency>
         <groupId>org.duckdb</groupId>
         <artifactId>duckdb_jdbc</artifactId>
-        <version>1.5.6.0</version>
+        <version>2.0.1.0</version>
       </dependency>
       <!-- Kafka Connect without its REST server; what it still needs of JAX-RS is jersey-common. -->
       <dependency>
@@ -809,19 +833,19 @@
         </plugin>
         <plugin>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-site-plugin</artifactId>
-          <version>3.21.0</version>
+          <version>3.22.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.15.0</version>
+          <version>3.16.0</version>
           <configuration>
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
@@ -837,8 +861,7 @@
             <dependency>
               <groupId>org.codehaus.plexus</groupId>
               <artifactId>plexus-compiler-javac-errorprone</artifactId>
-              <!-- Maven 3.8 cannot read the class files of later versions. -->
-              <version>2.15.0</version>
+              <version>2.16.2</version>
             </dependency>
             <dependency>
               <groupId>com.google.errorprone</groupId>
@@ -888,11 +911,11 @@
         </plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.5.0</version>
+          <version>3.5.1</version>
         </plugin>
         <plugin>
           <artifactId>maven-source-plugin</artifactId>
-          <version>3.4.0</version>
+          <version>3.5.0</version>
           <executions>
             <execution>
               <id>sources</id>
@@ -938,30 +961,29 @@
         </plugin>
         <plugin>
           <artifactId>maven-enforcer-plugin</artifactId>
-          <version>3.6.3</version>
+          <version>3.8.0</version>
           <dependencies>
             <dependency>
               <groupId>org.codehaus.mojo</groupId>
               <artifactId>extra-enforcer-rules</artifactId>
-              <version>1.12.1</version>
+              <version>1.14.0</version>
             </dependency>
           </dependencies>
         </plugin>
         <plugin>
           <groupId>io.github.git-commit-id</groupId>
           <artifactId>git-commit-id-maven-plugin</artifactId>
-          <version>9.2.0</version>
+          <version>10.1.1</version>
         </plugin>
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>3.10.3</version>
+          <version>5.1.14</version>
         </plugin>
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <!-- Later ones insist on another google-java-format for each JDK, so that 17 and 25 disagree. -->
-          <version>3.0.0</version>
+          <version>3.12.0</version>
           <configuration>
             <java>
               <googleJavaFormat>
@@ -1002,12 +1024,12 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>[3.8,)</version>
-                  <message>Byssus is built with Maven 3.8 or newer, and this is Maven ${maven.version}.</message>
+                  <version>[3.10,)</version>
+                  <message>Byssus is built with Maven 3.10 or newer, and this is Maven ${maven.version}.</message>
                 </requireMavenVersion>
                 <requireJavaVersion>
-                  <version>[17,)</version>
-                  <message>Byssus is built with a JDK 17 or newer, and this is Java ${java.version}. Set JAVA_HOME.</message>
+                  <version>[25,)</version>
+                  <message>Byssus is built with a JDK 25 or newer, and this is Java ${java.version}. Set JAVA_HOME.</message>
                 </requireJavaVersion>
               </rules>
             </configuration>
@@ -1137,7 +1159,7 @@
       <!-- A warning fails the build on the JDKs that we build with; a newer one may know new ones. -->
       <id>no-warnings</id>
       <activation>
-        <jdk>[17,26)</jdk>
+        <jdk>[25,26)</jdk>
       </activation>
       <properties>
         <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
@@ -1154,16 +1176,6 @@
       </activation>
       <properties>
         <test.pages>-XX:+UseTransparentHugePages -XX:-PrintWarnings</test.pages>
-      </properties>
-    </profile>
-    <profile>
-      <!-- Kafka's, Guava's and netty's use of Unsafe is theirs to mend; the flag is unknown to older JVMs. -->
-      <id>quiet-unsafe</id>
-      <activation>
-        <jdk>[24,)</jdk>
-      </activation>
-      <properties>
-        <test.jvm.extra>--sun-misc-unsafe-memory-access=allow</test.jvm.extra>
       </properties>
     </profile>
     <profile>

@@ -15,6 +15,10 @@
   <name>client-sdk/cluster-map</name>
   <description>The cluster map and how to follow it</description>
 
+  <properties>
+    <maven.compiler.release>${library.release}</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.byssus</groupId>

@@ -16,6 +16,7 @@
   <description>Schema Registry framing and event times, for signals and Spark</description>
 
   <properties>
+    <maven.compiler.release>${library.release}</maven.compiler.release>
     <maven.compiler.compilerId>javac-with-errorprone</maven.compiler.compilerId>
   </properties>
 

@@ -15,6 +15,10 @@
   <name>client-sdk/java</name>
   <description>The Java SDK</description>
 
+  <properties>
+    <maven.compiler.release>${library.release}</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.byssus</groupId>

@@ -16,6 +16,7 @@
   <description>Spark data sources for Kafka topics and namespaces, and events in hourly tables</description>
 
   <properties>
+    <maven.compiler.release>${library.release}</maven.compiler.release>
     <maven.compiler.compilerId>javac-with-errorprone</maven.compiler.compilerId>
     <!-- Iceberg has a runtime for each minor version of Spark; the two are raised together. -->
     <spark.version>4.1.4</spark.version>

@@ -17,8 +17,7 @@
 
   <properties>
     <maven.compiler.compilerId>javac-with-errorprone</maven.compiler.compilerId>
-    <!-- The last that runs on Java 17. -->
-    <opensearch.version>2.19.6</opensearch.version>
+    <opensearch.version>3.10.1</opensearch.version>
   </properties>
 
   <dependencies>
@@ -36,7 +35,6 @@
     <dependency>
       <groupId>org.apache.logging.log4j</groupId>
       <artifactId>log4j-core</artifactId>
-      <version>2.25.4</version>
       <scope>runtime</scope>
     </dependency>
     <dependency>

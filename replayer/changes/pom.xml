@@ -64,11 +64,10 @@
       <groupId>io.debezium</groupId>
       <artifactId>debezium-connector-mariadb</artifactId>
     </dependency>
-    <!-- MySQL's compressed transactions. The version is that of Kafka's clients. -->
+    <!-- MySQL's compressed transactions. -->
     <dependency>
       <groupId>com.github.luben</groupId>
       <artifactId>zstd-jni</artifactId>
-      <version>1.5.6-10</version>
     </dependency>
     <dependency>
       <groupId>org.rocksdb</groupId>
@@ -90,7 +89,7 @@
       <!-- The compiler warns if it cannot read the annotations of the driver's core package. -->
       <groupId>org.checkerframework</groupId>
       <artifactId>checker-qual</artifactId>
-      <version>3.55.1</version>
+      <version>4.5.0</version>
       <scope>provided</scope>
     </dependency>
     <dependency>

@@ -16,6 +16,7 @@
   <description>A plug-in for anyone's own Kafka Connect that carries topics into namespaces</description>
 
   <properties>
+    <maven.compiler.release>${library.release}</maven.compiler.release>
     <maven.compiler.compilerId>javac-with-errorprone</maven.compiler.compilerId>
     <shaded>io.byssus.connect.shaded</shaded>
   </properties>

@@ -25,11 +25,9 @@
       <groupId>blue.strategic.parquet</groupId>
       <artifactId>parquet-floor</artifactId>
     </dependency>
-    <!-- The version is that of Kafka's clients. -->
     <dependency>
       <groupId>com.github.luben</groupId>
       <artifactId>zstd-jni</artifactId>
-      <version>1.5.6-10</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

@@ -16,6 +16,7 @@
   <description>The contract of change topics: names, keys, records and subscriptions</description>
 
   <properties>
+    <maven.compiler.release>${library.release}</maven.compiler.release>
     <maven.compiler.compilerId>javac-with-errorprone</maven.compiler.compilerId>
   </properties>
 
@@ -77,6 +78,11 @@
     <dependency>
       <groupId>io.byssus</groupId>
       <artifactId>byssus-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

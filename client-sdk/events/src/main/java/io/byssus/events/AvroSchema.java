@@ -130,7 +130,7 @@ final class AvroSchema {
         case FIXED -> binary(readBytes(type.getFixedSize()), type.getLogicalType());
         case INT -> number(in.readInt(), type.getLogicalType());
         case LONG -> number(in.readLong(), type.getLogicalType());
-        case FLOAT -> Double.parseDouble(Float.toString(in.readFloat()));
+        case FLOAT -> Floats.widen(in.readFloat());
         case DOUBLE -> in.readDouble();
         case BOOLEAN -> in.readBoolean();
         case NULL -> NullValue.NULL_VALUE;

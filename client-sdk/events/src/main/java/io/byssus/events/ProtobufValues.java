@@ -85,7 +85,7 @@ public final class ProtobufValues {
           isUnsigned(field) && (Long) value < 0
               ? (Object) new BigInteger(Long.toUnsignedString((Long) value))
               : value;
-      case FLOAT -> Double.parseDouble(value.toString());
+      case FLOAT -> Floats.widen((Float) value);
       case BYTE_STRING -> Base64.getEncoder().encodeToString(((ByteString) value).toByteArray());
       case ENUM -> ((EnumValueDescriptor) value).getName();
       case MESSAGE -> message((Message) value);

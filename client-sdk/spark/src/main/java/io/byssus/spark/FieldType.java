@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.io.NumberOutput;
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.util.regex.Pattern;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.RowFactory;
 
@@ -25,6 +26,8 @@ record FieldType(Kind kind, int digits, int places, boolean rounds) {
 
   /** A double keeps every number of this many digits that is in a decimal's range. */
   private static final int DOUBLE_DIGITS = 15;
+
+  private static final Pattern JAVA_NOTATION = Pattern.compile("-?[1-9]\\.\\d{1,17}E-?\\d{1,3}");
 
   enum Kind {
     NULL,
@@ -78,12 +81,16 @@ record FieldType(Kind kind, int digits, int places, boolean rounds) {
     return (int) Math.max(0, Math.min(digits, MAX_DECIMAL_DIGITS + 1));
   }
 
-  /** Most writers print a double's shortest text, but Java 17 sometimes prints a longer one. */
   private static boolean isDouble(BigDecimal number, String text) {
     double rounded = Double.parseDouble(text);
-    return Double.isFinite(rounded)
-        && (number.compareTo(new BigDecimal(NumberOutput.toString(rounded, true))) == 0
-            || number.compareTo(BigDecimal.valueOf(rounded)) == 0);
+    if (!Double.isFinite(rounded)) {
+      return false;
+    }
+    // Most writers print a double's shortest text. Java 17 may print more digits of the exact
+    // value.
+    return number.compareTo(new BigDecimal(NumberOutput.toString(rounded, true))) == 0
+        || (JAVA_NOTATION.matcher(text).matches()
+            && number.subtract(new BigDecimal(rounded)).abs().compareTo(number.ulp()) < 0);
   }
 
   /** Reads a result of {@link #sql}, which lacks the digits of the values. */

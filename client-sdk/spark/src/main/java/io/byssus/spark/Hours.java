@@ -7,6 +7,7 @@ import static org.apache.spark.sql.functions.lit;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableSet;
@@ -72,6 +73,6 @@ final class Hours {
       ranges.add(new Range(all.get(first), all.get(last).plus(HOUR)));
       first = last + 1;
     }
-    return ranges;
+    return Collections.unmodifiableList(ranges);
   }
 }

@@ -73,7 +73,6 @@ class HourlyIngestTest {
         });
   }
 
-  /** The events of each hour, as 12=900 13=17. */
   /** The job has not created a table yet, or has just expired the snapshot that was being read. */
   private static boolean isAbsent(Throwable failure) {
     return failure instanceof NoSuchTableException

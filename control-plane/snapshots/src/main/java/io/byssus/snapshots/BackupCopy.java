@@ -63,7 +63,7 @@ public final class BackupCopy {
       var copies = new ExecutorCompletionService<Void>(threads);
       for (ShardSnapshot snapshot : snapshots) {
         Path buffer = own.resolve(Integer.toString(snapshot.getShard()));
-        var unused =
+        var _ =
             copies.submit(
                 () -> {
                   step.run(snapshot, buffer);

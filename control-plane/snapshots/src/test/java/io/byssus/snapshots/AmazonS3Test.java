@@ -1,5 +1,6 @@
 package io.byssus.snapshots;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -87,7 +88,11 @@ final class AmazonS3Test {
         Fixtures.assertUnavailable(store, store::folders));
 
     sts.deny(false);
-    store.folders();
+    // The AWS SDK remembers a denial for up to five seconds.
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .ignoreExceptionsInstanceOf(IOException.class)
+        .untilAsserted(store::folders);
 
     assertEquals(List.of(web ? "role-of-pod" : "role-of-machine"), accessKeys);
   }

@@ -105,7 +105,9 @@ final class JsonMessages {
         }
       }
     } catch (IOException e) {
-      throw ByssusException.invalid("request", "is not valid JSON at " + reader.getPath());
+      boolean surrogate = String.valueOf(e.getMessage()).startsWith("Unpaired surrogate");
+      String problem = surrogate ? "has an unpaired surrogate" : "is not valid JSON";
+      throw ByssusException.invalid("request", problem + " at " + reader.getPath());
     }
   }
 
@@ -119,12 +121,11 @@ final class JsonMessages {
       case END_ARRAY -> reader.endArray();
       case NAME -> {
         String name = reader.nextName();
-        checkUnicode(name, reader);
         if (!names.add(name)) {
           throw ByssusException.invalid("request", "repeats the name at " + reader.getPath());
         }
       }
-      case STRING -> checkUnicode(reader.nextString(), reader);
+      case STRING -> reader.nextString();
       default -> reader.skipValue();
     }
     return switch (token) {
@@ -132,15 +133,6 @@ final class JsonMessages {
       case END_OBJECT, END_ARRAY -> -1;
       default -> 0;
     };
-  }
-
-  /** A JSON escape can produce text that UTF-8, and therefore gRPC, cannot carry. */
-  private static void checkUnicode(String text, JsonReader reader) {
-    if (text.codePoints()
-        .anyMatch(c -> c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE)) {
-      throw ByssusException.invalid(
-          "request", "has an unpaired surrogate at " + reader.getPreviousPath());
-    }
   }
 
   /** Throws for the first invalid field, because Protobuf's messages often do not name it. */

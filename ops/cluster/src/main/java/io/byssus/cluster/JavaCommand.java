@@ -37,9 +37,7 @@ public record JavaCommand(
     words.add("-XX:+ExitOnOutOfMemoryError");
     words.add("-Dcom.google.protobuf.use_unsafe_pre22_gencode");
     words.add("--enable-native-access=ALL-UNNAMED");
-    if (Runtime.version().feature() >= 24) {
-      words.add("--sun-misc-unsafe-memory-access=allow");
-    }
+    words.add("--sun-misc-unsafe-memory-access=allow");
     new TreeMap<>(properties).forEach((key, value) -> words.add("-D" + key + "=" + value));
     words.add(main);
     words.addAll(arguments);

@@ -20,7 +20,7 @@ class GuardedProcessTest {
     Path log = folder.resolve("log");
     List<String> command = List.of("sh", "-c", "echo $$; exec sleep 600");
     ProcessHandle server;
-    try (var unused =
+    try (var _ =
         GuardedProcess.start(command, "KILL", log, () -> GuardedProcess.read(log).endsWith("\n"))) {
       server = ProcessHandle.of(Long.parseLong(GuardedProcess.read(log).strip())).orElseThrow();
       assertTrue(server.isAlive());

@@ -12,6 +12,7 @@ public final class ChangesDemo {
   /** How many steps it has. */
   public static final int STEPS = 6;
 
+  @SuppressWarnings("InlineFormatString")
   private static final String DEFINITIONS =
       """
       apiVersion: byssus/v1

@@ -137,7 +137,7 @@ public final class IngestionDemo {
           int partition = event.large() ? 0 : 1 + number % (PARTITIONS - 1);
           sent[partition] += event.json().length;
           count++;
-          var unused =
+          var _ =
               producer.send(
                   new ProducerRecord<>(TOPIC, partition, null, event.json()),
                   (written, failed) -> failure.compareAndSet(null, failed));

@@ -13,6 +13,7 @@ public final class QueueLoad {
   private static final int WAITING = 6;
 
   /** The pauses make the checks long enough to be watched. */
+  @SuppressWarnings("InlineFormatString")
   private static final String DEFINITION =
       """
       apiVersion: byssus/v1

@@ -50,7 +50,7 @@ final class RequestsStep {
     try (var producer = kafka.producer("demo-requests", Map.of())) {
       for (WebRequest request : requests) {
         for (int copies = request.id() % 10 == 0 ? 2 : 1; copies > 0; copies--) {
-          var unused =
+          var _ =
               producer.send(
                   new ProducerRecord<>(TOPIC, request.toJson()),
                   (written, failed) -> failure.compareAndSet(null, failed));

@@ -25,6 +25,7 @@ public final class SampleShop implements SamplePlugin {
   private static final List<String> PAGES = List.of("/tea", "/teapot", "/checkout");
 
   /** Also repairs an interrupted first start. The grant is the one that the manual documents. */
+  @SuppressWarnings("InlineFormatString")
   private static final String SQL =
       """
       CREATE OR REPLACE USER capture IDENTIFIED BY '%s';

@@ -87,7 +87,11 @@ public abstract class DatabaseServer implements AutoCloseable {
   /** A new connection as root, without a database; several statements may stand in one text. */
   public Connection connect() throws SQLException {
     return DriverManager.getConnection(
-        "jdbc:mariadb://" + HOST + ":" + port + "/?user=root&allowMultiQueries=true");
+        "jdbc:mariadb://"
+            + HOST
+            + ":"
+            + port
+            + "/?user=root&sslMode=disable&allowMultiQueries=true");
   }
 
   /** Executes statements one after the other, in one connection. */

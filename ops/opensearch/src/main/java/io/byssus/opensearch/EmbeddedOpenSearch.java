@@ -3,12 +3,14 @@ package io.byssus.opensearch;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.opensearch.Version;
 import org.opensearch.common.settings.Settings;
 import org.opensearch.env.Environment;
 import org.opensearch.http.HttpServerTransport;
 import org.opensearch.node.Node;
 import org.opensearch.node.NodeValidationException;
-import org.opensearch.transport.Netty4Plugin;
+import org.opensearch.plugins.PluginInfo;
+import org.opensearch.transport.Netty4ModulePlugin;
 
 /** One OpenSearch node in this JVM, which anybody on this machine can use: for tests alone. */
 public final class EmbeddedOpenSearch implements AutoCloseable {
@@ -21,7 +23,11 @@ public final class EmbeddedOpenSearch implements AutoCloseable {
   /** A node with the plug-ins that are on the class path. */
   private static final class ClassPathNode extends Node {
     ClassPathNode(Environment environment) {
-      super(environment, List.of(Netty4Plugin.class), false);
+      String transport = Netty4ModulePlugin.class.getName();
+      var plugin =
+          new PluginInfo(
+              transport, "transport", "1", Version.CURRENT, "25", transport, List.of(), false);
+      super(environment, List.of(plugin), false);
     }
   }
 

@@ -14,6 +14,7 @@ import io.byssus.cluster.LocalCluster;
 import io.byssus.cluster.LocalClusterConfig;
 import io.byssus.kafka.EmbeddedKafka;
 import java.io.IOException;
+import java.lang.classfile.ClassFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +25,8 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitions;
@@ -66,6 +69,17 @@ final class ConnectPluginIT {
       cluster.close();
     }
     kafka.close();
+  }
+
+  @Test
+  void everyClassOfThePlugInLoadsOnJava17() throws IOException {
+    install(plugins);
+    try (var jar = new JarFile(plugins.resolve("byssus.jar").toFile())) {
+      for (JarEntry entry : jar.stream().filter(e -> e.getName().endsWith(".class")).toList()) {
+        int version = ClassFile.of().parse(jar.getInputStream(entry).readAllBytes()).majorVersion();
+        assertTrue(version <= ClassFile.JAVA_17_VERSION, entry + " has version " + version);
+      }
+    }
   }
 
   @Test

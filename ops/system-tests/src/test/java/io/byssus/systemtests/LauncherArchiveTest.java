@@ -232,7 +232,6 @@ class LauncherArchiveTest {
     assertEquals(1, archives(list(cache).get(0)).size());
   }
 
-  /** Java 17 archives only its own classes if the path of the jars has a space. */
   @Test
   void aPathWithASpaceDoesNotFailTheCreation() throws Exception {
     lib = Files.move(lib.getParent(), temp.resolve("un packed")).resolve("lib");

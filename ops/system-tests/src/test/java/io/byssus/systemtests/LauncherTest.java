@@ -295,12 +295,12 @@ class LauncherTest {
     failsWith("[ERROR] A.java", Map.of());
     failsWith("no bin/java in it", Map.of("JAVA_HOME", temp.toString()));
     var old = Files.createDirectories(temp.resolve("old/bin"));
-    script(old.resolve("java"), "#!/bin/sh\necho 'openjdk version \"11.0.2\" 2019' >&2\n");
-    failsWith("needs Java 17 or newer", Map.of("JAVA_HOME", old.getParent().toString()));
+    script(old.resolve("java"), "#!/bin/sh\necho 'openjdk version \"21.0.2\" 2024' >&2\n");
+    failsWith("needs Java 25 or newer", Map.of("JAVA_HOME", old.getParent().toString()));
     Files.delete(tools.resolve("mvn"));
     var process = start(pathWithoutFlock(), Map.of(), temp, checkout.resolve("byssus"));
     var result = finish(process);
-    assertTrue(result.errors().contains("needs Maven 3.8"), result::toString);
+    assertTrue(result.errors().contains("needs Maven 3.10"), result::toString);
     assertEquals(1, result.exitCode());
   }
 

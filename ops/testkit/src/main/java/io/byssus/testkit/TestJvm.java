@@ -143,9 +143,7 @@ public final class TestJvm {
     command.add("-XX:MetaspaceSize=128m");
     command.add("-Dcom.google.protobuf.use_unsafe_pre22_gencode");
     command.add("--enable-native-access=ALL-UNNAMED");
-    if (Runtime.version().feature() >= 24) {
-      command.add("--sun-misc-unsafe-memory-access=allow");
-    }
+    command.add("--sun-misc-unsafe-memory-access=allow");
     return command;
   }
 

@@ -18,6 +18,7 @@ import dev.cel.common.types.ListType;
 import dev.cel.common.types.MapType;
 import dev.cel.common.types.SimpleType;
 import dev.cel.extensions.CelExtensions;
+import dev.cel.extensions.CelStringExtensions;
 import dev.cel.parser.CelStandardMacro;
 import dev.cel.runtime.CelEvaluationException;
 import dev.cel.runtime.CelRuntime;
@@ -25,6 +26,7 @@ import dev.cel.runtime.CelVariableResolver;
 import io.byssus.expressions.ColumnOverloads.Options;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -202,13 +204,18 @@ public final class CelExpression {
     return new CelExpression(text, EVENT_VARIABLES, true);
   }
 
+  @SuppressWarnings("deprecation") // Stored results depend on the semantics of this runtime.
   private static Cel environment(List<String> variables) {
+    // Earlier releases lack format(), and CostModel cannot bound its result.
+    var strings =
+        CelExtensions.strings(
+            EnumSet.complementOf(EnumSet.of(CelStringExtensions.Function.FORMAT)));
     CelBuilder cel =
         ColumnOverloads.addTo(NumberOverloads.addTo(CelFactory.legacyCelBuilder()))
             .setOptions(CelOptions.current().enableHeterogeneousNumericComparisons(true).build())
             .setStandardMacros(CelStandardMacro.STANDARD_MACROS)
-            .addCompilerLibraries(CelExtensions.strings(), CelExtensions.optional())
-            .addRuntimeLibraries(CelExtensions.strings(), CelExtensions.optional())
+            .addCompilerLibraries(strings, CelExtensions.optional())
+            .addRuntimeLibraries(strings, CelExtensions.optional())
             .addFunctionDeclarations(ExactSum.DECLARATION)
             .addFunctionBindings(ExactSum.BINDING);
     for (String variable : variables) {

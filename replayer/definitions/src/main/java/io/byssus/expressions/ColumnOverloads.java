@@ -17,6 +17,7 @@ import dev.cel.runtime.CelFunctionOverload;
 import io.byssus.expressions.ColumnValues.Operator;
 import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -303,7 +304,7 @@ final class ColumnOverloads {
       if (!function.equals("_+_")) {
         result.add(prefix + "ss");
       }
-      return result;
+      return Collections.unmodifiableList(result);
     }
     overloads.forEach(id -> result.add(REPLACED.contains(id) ? COLUMN + id : id));
     if (options.textKeys() && overloads.contains("any_in_list") && result.remove("in_map")) {
@@ -315,7 +316,7 @@ final class ColumnOverloads {
     if (function.equals("int")) {
       result.add(COLUMN + "int_bool");
     }
-    return result;
+    return Collections.unmodifiableList(result);
   }
 
   /** Whether a call compares or adds two fields or results, none of which is known to be text. */

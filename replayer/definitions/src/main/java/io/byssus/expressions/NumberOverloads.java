@@ -97,6 +97,7 @@ final class NumberOverloads {
   private NumberOverloads() {}
 
   /** Sets up CEL's standard functions with these overloads. */
+  @SuppressWarnings("deprecation") // The runtime still requires it before it accepts the overloads.
   static CelBuilder addTo(CelBuilder cel) {
     CelType dyn = SimpleType.DYN;
     CelType bool = SimpleType.BOOL;

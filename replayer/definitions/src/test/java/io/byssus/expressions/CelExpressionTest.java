@@ -39,6 +39,11 @@ class CelExpressionTest {
   }
 
   @Test
+  void functionsThatEarlierReleasesLackAreRefused() {
+    assertThrows(IllegalArgumentException.class, () -> new CelExpression("'%.2f'.format([2.5])"));
+  }
+
+  @Test
   void fieldsInBracketsAreOfAnyType() {
     assertEquals(true, evaluate("double(event[\"größe\"]) > 12.0"));
     assertEquals("ab", evaluate("event[\"note\"] + event[\"at\"]"));

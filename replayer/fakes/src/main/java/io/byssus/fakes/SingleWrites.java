@@ -4,6 +4,7 @@ import io.byssus.proto.log.v1.LogRecord;
 import io.byssus.proto.log.v1.WriteBlock;
 import io.byssus.proto.log.v1.WriterStamp;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /** Unpacks blocks for the oracles of tests, without the code that replicas use. */
@@ -26,6 +27,6 @@ public final class SingleWrites {
               .setAcceptUntilMs(base.getAcceptUntilMs() + block.getAcceptUntilDeltas(i));
       singles.add(record.toBuilder().setStamp(stamp).setWrite(block.getWrites(i)).build());
     }
-    return singles;
+    return Collections.unmodifiableList(singles);
   }
 }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 class PlantedFaultTest {
   @Test
   void aFaultOfTheJvmReachesOtherThreadsUntilItIsClosed() throws Exception {
-    try (var unused = PlantedFault.inThisJvm(SKIP_BARRIERS)) {
+    try (var _ = PlantedFault.inThisJvm(SKIP_BARRIERS)) {
       assertEquals("true", System.getProperty("byssus.test.skip-barriers"));
       assertTrue(isPlantedInAnotherThread());
       assertFalse(SKIP_DELETES.isPlanted());
@@ -27,7 +27,7 @@ class PlantedFaultTest {
 
   @Test
   void aFaultOfOneThreadReachesNoOther() throws Exception {
-    try (var unused = PlantedFault.inThisThread(SKIP_BARRIERS)) {
+    try (var _ = PlantedFault.inThisThread(SKIP_BARRIERS)) {
       assertTrue(SKIP_BARRIERS.isPlanted());
       assertFalse(isPlantedInAnotherThread());
     }
@@ -36,7 +36,7 @@ class PlantedFaultTest {
 
   @Test
   void everyNthWriteIsSkipped() {
-    try (var unused = PlantedFault.skipEveryInThisThread(3)) {
+    try (var _ = PlantedFault.skipEveryInThisThread(3)) {
       assertEquals(
           List.of(2L, 5L), LongStream.range(0, 8).filter(SKIP_WRITE::isPlantedAt).boxed().toList());
     }

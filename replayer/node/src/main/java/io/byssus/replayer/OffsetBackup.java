@@ -313,7 +313,7 @@ public final class OffsetBackup {
     producer.sendOffsetsToTransaction(offsets, group);
     for (ProducerRecord<byte[], byte[]> record : records(group.groupId(), offsets)) {
       // If the send fails, so does the commit.
-      var unused = producer.send(record);
+      var _ = producer.send(record);
     }
   }
 

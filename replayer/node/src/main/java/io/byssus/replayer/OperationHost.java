@@ -67,7 +67,7 @@ final class OperationHost implements AutoCloseable {
             each ->
                 each.generation().definition().kind().equals(operation.getDefinitionKind())
                     && each.generation().definition().name().equals(operation.getDefinitionName()))
-        .min(Comparator.comparing(OperationHost::rank));
+        .min(Comparator.comparingInt(OperationHost::rank));
   }
 
   private static int rank(ReadGeneration generation) {

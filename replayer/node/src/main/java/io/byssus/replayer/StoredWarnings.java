@@ -84,7 +84,7 @@ final class StoredWarnings {
                       .formatted(topic))));
     }
     keys.add(TOPIC + prefix + id);
-    return keys;
+    return Collections.unmodifiableList(keys);
   }
 
   /** Adds a record of the topic, if it is a warning. */

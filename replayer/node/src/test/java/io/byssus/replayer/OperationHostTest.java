@@ -59,19 +59,17 @@ class OperationHostTest {
         OperationTask task, RunnableGeneration generation, ReplayerContext context)
         throws Exception {
       task.progress().accept(OperationProgress.newBuilder().setDone(3).build());
-      switch (task.kind()) {
-        case "count" -> {
-          return "generation " + generation.number() + ", " + task.arguments().get("of");
-        }
+      return switch (task.kind()) {
+        case "count" -> "generation " + generation.number() + ", " + task.arguments().get("of");
         case "read" -> {
           if (outages.getAndDecrement() > 0) {
             throw Failures.read(CallFailure.local(ErrorCode.NO_REPLICA, "no replica"), "1");
           }
-          return "read";
+          yield "read";
         }
         case "wait" -> {
           if (generation.number() > 4) {
-            return "generation " + generation.number();
+            yield "generation " + generation.number();
           }
           try {
             new CountDownLatch(1).await();
@@ -79,12 +77,10 @@ class OperationHostTest {
             givenUp.countDown();
             throw e;
           }
-          return "";
+          yield "";
         }
-        default -> {
-          return Family.super.operate(task, generation, context);
-        }
-      }
+        default -> Family.super.operate(task, generation, context);
+      };
     }
   }
 

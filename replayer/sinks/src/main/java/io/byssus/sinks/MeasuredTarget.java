@@ -65,7 +65,7 @@ final class MeasuredTarget implements SinkTarget {
   }
 
   private void measure(TablePartition from, RowChange row) {
-    var unused =
+    var _ =
         client
             .namespace(names.apply(from.table()))
             .getAsync(Key.of(row.key().partitionKey(), row.key().sortKey()), WRITTEN)

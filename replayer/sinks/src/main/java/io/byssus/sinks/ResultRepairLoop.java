@@ -8,6 +8,7 @@ import io.byssus.runtime.kafka.Topics;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -144,7 +145,7 @@ final class ResultRepairLoop implements AutoCloseable {
     partitions.stream()
         .filter(one -> finished.getOrDefault(one, 0L) != latest)
         .forEach(one -> due.put(one, new OffsetAndMetadata(latest)));
-    return due;
+    return Collections.unmodifiableMap(due);
   }
 
   /**

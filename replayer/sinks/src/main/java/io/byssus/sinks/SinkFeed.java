@@ -302,7 +302,7 @@ public final class SinkFeed {
     missed.committed(committed);
     committedComplete |= committed.values().stream().anyMatch(CommittedOffsets::isComplete);
     for (ProducerRecord<byte[], byte[]> copy : backup.records(group, committed)) {
-      var unused = backupProducer.send(copy, this::copied);
+      var _ = backupProducer.send(copy, this::copied);
     }
     committed.forEach(
         (source, offset) -> {

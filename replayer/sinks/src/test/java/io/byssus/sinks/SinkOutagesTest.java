@@ -47,7 +47,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import redis.clients.jedis.JedisPooled;
+import redis.clients.jedis.RedisClient;
 
 /** Sinks with Kafka, OpenSearch and Redis, whose targets fail or forget deletions. */
 @Tag("slow")
@@ -118,7 +118,7 @@ final class SinkOutagesTest {
   @Test
   void foreignValuesInAllRedisKeysAreAnOutageAndInOneKeyADeadLetter() throws Exception {
     try (RedisProcess server = RedisProcess.start(Program.REDIS.require(), port -> List.of());
-        JedisPooled redis = new JedisPooled("127.0.0.1", server.port());
+        RedisClient redis = RedisClient.create("127.0.0.1", server.port());
         SourceTopic orders = source("foreign");
         GenerationRun sink = sink("foreign", redisSpec(server.port()))) {
       IntStream.of(IDS).forEach(id -> redis.set("order:" + id, "foreign"));

@@ -27,6 +27,7 @@ import java.util.Map;
  * key}: the two parts of the row's {@link RowKey}, with the partition key unescaped.
  */
 public final class KeyExpression {
+  @SuppressWarnings("deprecation") // Stored results depend on the semantics of this runtime.
   private static final Cel CEL =
       CelFactory.legacyCelBuilder()
           .addVar("key", MapType.create(SimpleType.STRING, SimpleType.STRING))

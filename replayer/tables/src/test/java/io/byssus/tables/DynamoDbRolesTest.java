@@ -1,5 +1,6 @@
 package io.byssus.tables;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -62,7 +63,11 @@ final class DynamoDbRolesTest {
         assertTrue(error.contains("cannot assume role " + FakeSts.ROLE), error);
 
         sts.deny(false);
-        clients.tables().listTables();
+        // The AWS SDK remembers a denial for up to five seconds.
+        await()
+            .ignoreExceptionsInstanceOf(SdkException.class)
+            .atMost(Duration.ofSeconds(30))
+            .untilAsserted(() -> clients.tables().listTables());
         clients.streams().listStreams();
       }
     } finally {

@@ -63,7 +63,7 @@ final class OffsetRanges {
         });
     ranges.sort(
         Comparator.comparing((OffsetRange range) -> range.partition().topic())
-            .thenComparing(range -> range.partition().partition()));
+            .thenComparingInt(range -> range.partition().partition()));
     return ranges;
   }
 

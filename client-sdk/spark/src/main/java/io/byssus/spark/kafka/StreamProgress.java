@@ -71,6 +71,7 @@ final class StreamProgress {
   }
 
   /** Spark's checkpoint alone decides where a query goes on; so a failure here ends nothing. */
+  @SuppressWarnings("ReferenceEquality")
   private void report(Map<TopicPartition, Long> consumed) {
     if (group.isEmpty() || consumed.equals(reported)) {
       return;

@@ -20,7 +20,6 @@ import org.slf4j.LoggerFactory;
 public final class LogSettingsTask implements LeaderTask {
   private static final Logger log = LoggerFactory.getLogger(LogSettingsTask.class);
 
-  /** Kafka looks every five minutes for what it may delete. */
   /** Short, so that frequent elections do not postpone the check. */
   private static final Duration INITIAL_DELAY = Duration.ofSeconds(5);
 

@@ -98,6 +98,8 @@ final class UpgradeTest {
 
     group.start(away);
     group.awaitLeader();
+    // A real node reports its format to each new leader.
+    steps.register(NODE, Formats.HIGHEST);
     assertEquals(
         FinishUpgradeResponse.newBuilder()
             .setFormat(Formats.HIGHEST)

@@ -65,6 +65,8 @@ final class YamlNodes {
     var settings =
         LoadSettings.builder()
             .setSchema(new CoreSchema())
+            // Our own check rejects them, with a line number.
+            .setAllowNonScalarKeys(true)
             .setMaxAliasesForCollections(MOST_ALIASES);
     try {
       Optional<ConfigProblem> excess = excess(settings.build(), yaml);

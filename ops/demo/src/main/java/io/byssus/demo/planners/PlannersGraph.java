@@ -31,6 +31,8 @@ public final class PlannersGraph {
           "CREATE TABLE shop.bookings (id INT PRIMARY KEY, guest_id INT, created TIMESTAMP(3))");
 
   private static final JsonMapper JSON = new JsonMapper();
+
+  @SuppressWarnings("InlineFormatString")
   private static final String DEFINITIONS =
       """
       apiVersion: byssus/v1

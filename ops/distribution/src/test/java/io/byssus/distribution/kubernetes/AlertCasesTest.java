@@ -108,6 +108,7 @@ final class AlertCasesTest {
     return all;
   }
 
+  @SuppressWarnings("InlineFormatString")
   private Group test(String alert, List<Object> series, int firing) {
     String query = "count(ALERTS{alertname=\"%s\",alertstate=\"firing\"}) or vector(0)";
     String unit = cases.get(alert).has("hours") ? "h" : "m";

@@ -26,7 +26,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
-import redis.clients.jedis.JedisPooled;
+import redis.clients.jedis.RedisClient;
 
 /**
  * Plants wrong values in Redis and in the view {@code notes}, and verifies both while rows change.
@@ -62,7 +62,7 @@ record PlantedValues(ByssusClient client, EmbeddedMariaDb database, Path folder)
     var writeFailure = new AtomicReference<Throwable>();
     try (var search = new Elasticsearch(folder.resolve("search"));
         RedisProcess server = RedisProcess.start(Program.REDIS.require(), port -> List.of());
-        JedisPooled redis = new JedisPooled("127.0.0.1", server.port());
+        RedisClient redis = RedisClient.create("127.0.0.1", server.port());
         ServiceLoop writes =
             ServiceLoop.named("writes")
                 .interval(Duration.ofMillis(200))
@@ -134,7 +134,7 @@ record PlantedValues(ByssusClient client, EmbeddedMariaDb database, Path folder)
             search.call("GET", source + 777, "")));
   }
 
-  private void inRedis(JedisPooled redis) {
+  private void inRedis(RedisClient redis) {
     database.execute("DELETE FROM shop.orders WHERE id = 13");
     await(() -> !redis.hexists("order:13", "row"));
     redis.hset("order:13", "row", "{}");

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.standardwebhooks.Webhook;
+import com.standardwebhooks.exceptions.EmptyWebhookSecretException;
 import com.standardwebhooks.exceptions.WebhookVerificationException;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -84,7 +85,7 @@ final class Receiver implements AutoCloseable {
   private void store(HttpHeaders headers, String body) throws IOException {
     try {
       new Webhook(SECRET).verify(body, headers);
-    } catch (WebhookVerificationException e) {
+    } catch (WebhookVerificationException | EmptyWebhookSecretException e) {
       inbox.addViolation(e.getMessage() + ": " + body);
     }
     String earlier = bodies.putIfAbsent(headers.firstValue("webhook-id").orElseThrow(), body);

@@ -19,8 +19,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import redis.clients.jedis.DefaultJedisClientConfig;
-import redis.clients.jedis.HostAndPort;
-import redis.clients.jedis.JedisPooled;
+import redis.clients.jedis.RedisClient;
 
 /**
  * PostgreSQL, MySQL and Redis on the host of this JVM. This JVM connects through loopback, which no
@@ -50,7 +49,7 @@ final class Databases implements AutoCloseable {
   private final RedisProcess redisServer;
   private final Connection postgres;
   private final Connection mysql;
-  private final JedisPooled redis;
+  private final RedisClient redis;
 
   /** Starts the servers, creates the tables, and writes the capture users' password files. */
   Databases(ClusterFiles files) throws IOException, SQLException {
@@ -65,9 +64,11 @@ final class Databases implements AutoCloseable {
     postgres = postgresServer.connect();
     mysql = mysqlServer.connect();
     redis =
-        new JedisPooled(
-            new HostAndPort("127.0.0.1", redisServer.port()),
-            DefaultJedisClientConfig.builder().timeoutMillis(REDIS_TIMEOUT_MILLIS).build());
+        RedisClient.builder()
+            .hostAndPort("127.0.0.1", redisServer.port())
+            .clientConfig(
+                DefaultJedisClientConfig.builder().timeoutMillis(REDIS_TIMEOUT_MILLIS).build())
+            .build();
     execute(postgres, TABLES);
     execute(mysql, "CREATE DATABASE shop; USE shop; " + TABLES);
   }
@@ -112,7 +113,7 @@ final class Databases implements AutoCloseable {
     return mysql;
   }
 
-  JedisPooled redis() {
+  RedisClient redis() {
     return redis;
   }
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
-import redis.clients.jedis.JedisPooled;
+import redis.clients.jedis.RedisClient;
 
 /**
  * A cluster is restored under the same name, with twice the shards, beside the original. The
@@ -50,7 +50,7 @@ final class RestoreDrillTest {
   private final List<CliProcess> clusters = new ArrayList<>();
   private PostgresProcess postgres;
   private RedisProcess redisServer;
-  private JedisPooled redis;
+  private RedisClient redis;
   private String original;
   private String drill;
 
@@ -72,7 +72,7 @@ final class RestoreDrillTest {
         PostgresProcess.start(
             Program.POSTGRESQL.require(), folder.resolve("pg"), FreePorts.nextUntilExit());
     redisServer = RedisProcess.start(Program.REDIS.require(), anyPort -> List.of());
-    redis = new JedisPooled("127.0.0.1", redisServer.port());
+    redis = RedisClient.create("127.0.0.1", redisServer.port());
     postgres.execute(
         "CREATE TABLE kilns (id INT PRIMARY KEY)", "INSERT INTO kilns VALUES (1), (2)");
     String store = Files.createDirectory(folder.resolve("store")).toString();

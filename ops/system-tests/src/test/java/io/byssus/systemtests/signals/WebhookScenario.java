@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.standardwebhooks.Webhook;
+import com.standardwebhooks.exceptions.EmptyWebhookSecretException;
 import com.standardwebhooks.exceptions.WebhookVerificationException;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -318,6 +319,8 @@ final class WebhookScenario {
     try {
       new Webhook(SECRET).verify(new String(body, UTF_8), headers);
       return true;
+    } catch (EmptyWebhookSecretException e) {
+      throw new AssertionError(e);
     } catch (WebhookVerificationException e) {
       return false;
     }

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import redis.clients.jedis.JedisPooled;
+import redis.clients.jedis.RedisClient;
 
 /**
  * Rows of a MariaDB pass through capture, a view and a sink into Redis, and events become the
@@ -167,7 +167,7 @@ final class PipelineSmokeTest {
   @Test
   void changedRowsReachRedisThroughTheView() throws Exception {
     try (RedisProcess server = RedisProcess.start(Program.REDIS.require(), anyPort -> List.of());
-        JedisPooled redis = new JedisPooled("127.0.0.1", server.port())) {
+        RedisClient redis = RedisClient.create("127.0.0.1", server.port())) {
       client.definitions().apply(REDIS_SINK.formatted(server.port()));
       Map<String, JsonNode> before = database.documents("orders");
       assertTrue(before.containsKey("8"));
@@ -190,7 +190,7 @@ final class PipelineSmokeTest {
   @Test
   void redisFollowsASignalThroughExpiryASwitchAndARollback() throws Exception {
     try (RedisProcess server = RedisProcess.start(Program.REDIS.require(), anyPort -> List.of());
-        JedisPooled redis = new JedisPooled("127.0.0.1", server.port())) {
+        RedisClient redis = RedisClient.create("127.0.0.1", server.port())) {
       redis.set("order:cy", "of another application");
       topics.create("recent", 1);
       // Without a later row that Redis accepts, the dead letter would take half a minute.
@@ -285,7 +285,7 @@ final class PipelineSmokeTest {
     return records;
   }
 
-  private static Map<String, JsonNode> rows(JedisPooled redis) throws IOException {
+  private static Map<String, JsonNode> rows(RedisClient redis) throws IOException {
     Map<String, JsonNode> rows = new TreeMap<>();
     for (String key : redis.keys("order:*")) {
       // A deleted row keeps its version.

@@ -17,7 +17,6 @@ import io.debezium.config.CommonConnectorConfig;
 import io.debezium.config.Configuration;
 import io.debezium.config.Field;
 import io.debezium.connector.base.ChangeEventQueue;
-import io.debezium.connector.base.DefaultQueueProvider;
 import io.debezium.connector.binlog.BinlogConnectorConfig;
 import io.debezium.connector.binlog.BinlogEventMetadataProvider;
 import io.debezium.connector.binlog.BinlogSourceTask;
@@ -91,15 +90,14 @@ final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetC
 
   @Override
   public CdcSourceTaskContext<? extends CommonConnectorConfig> preStart(Configuration settings) {
-    Configuration withHistory =
+    Configuration withHiding =
         settings
             .edit()
-            .with(MariaDbConnectorConfig.SCHEMA_HISTORY, SchemaHistoryTopic.class)
             .apply(
                 builder -> BinlogSettings.hidingInAnyCase(settings.asMap()).forEach(builder::with))
             .build();
     config =
-        new MariaDbConnectorConfig(withHistory) {
+        new MariaDbConnectorConfig(withHiding) {
           private final SelectedTables tables =
               new SelectedTables(settings, super.getTableFilters());
 
@@ -190,7 +188,7 @@ final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetC
 
   private void check(
       Snapshotter snapshotter, Offsets<MariaDbPartition, MariaDbOffsetContext> positions) {
-    validateBinlogConfiguration(snapshotter, connection);
+    validateBinlogConfiguration(snapshotter, connection, config);
     try {
       // Reading the schema's history may take longer than the server keeps an idle connection.
       connection.close();
@@ -212,7 +210,6 @@ final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetC
             .maxBatchSize(config.getMaxBatchSize())
             .maxQueueSize(config.getMaxQueueSize())
             .maxQueueSizeInBytes(config.getMaxQueueSizeInBytes())
-            .queueProvider(new DefaultQueueProvider<>(config.getMaxQueueSize()))
             .loggingContextSupplier(() -> taskContext.configureLoggingContext(LOGGED_AS))
             .build();
     errorHandler = new MariaDbErrorHandler(config, queue, errorHandler);

@@ -10,6 +10,7 @@ import io.debezium.connector.mariadb.jdbc.MariaDbConnection;
 import io.debezium.connector.mariadb.jdbc.MariaDbConnectionConfiguration;
 import io.debezium.relational.Column;
 import io.debezium.relational.Table;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.function.Predicate;
 
@@ -25,6 +26,17 @@ class ExactConnection extends MariaDbConnection {
     DatabaseConnection.SOCKET_SETTINGS.forEach(
         (name, value) -> all.with(BinlogDatabase.DRIVER + name, value));
     return all.build();
+  }
+
+  /** Debezium disables auto-commit, so a query would leave a transaction and its locks open. */
+  @Override
+  public synchronized Connection connection(boolean initialize) throws SQLException {
+    boolean wasConnected = isConnected();
+    Connection current = super.connection(initialize);
+    if (!wasConnected) {
+      current.setAutoCommit(true);
+    }
+    return current;
   }
 
   BinlogPosition binlogEnd() throws SQLException {

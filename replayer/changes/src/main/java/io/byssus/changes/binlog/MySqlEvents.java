@@ -61,14 +61,14 @@ final class MySqlEvents {
     this.events = events;
     // The library's deserializer would unpack a whole transaction into memory.
     events.setEventDataDeserializer(EventType.TRANSACTION_PAYLOAD, MySqlEvents::payload);
-    // The library cannot read GTIDs with tags.
+    // Positions contain no GTIDs with tags.
+    events.setEventDataDeserializer(EventType.GTID_TAGGED, new NullEventDataDeserializer());
     events.setEventDataDeserializer(EventType.PREVIOUS_GTIDS, new NullEventDataDeserializer());
   }
 
   void accept(Event event) throws IOException {
     switch (event.getHeader().getEventType()) {
-      // The only event of MySQL 8 that the library lacks is the GTID with a tag.
-      case GTID, ANONYMOUS_GTID, UNKNOWN -> gtid = event;
+      case GTID, ANONYMOUS_GTID, GTID_TAGGED -> gtid = event;
       case TRANSACTION_PAYLOAD -> unpack(event);
       case FORMAT_DESCRIPTION -> {
         checksum = event.<FormatDescriptionEventData>getData().getChecksumType();

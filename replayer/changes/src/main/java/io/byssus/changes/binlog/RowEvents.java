@@ -225,18 +225,22 @@ final class RowEvents {
 
   private static List<Change> changes(Object data, int columns) throws DataFormatException {
     List<Change> changes = new ArrayList<>();
-    if (data instanceof WriteRowsEventData writes) {
-      requireAll(writes.getIncludedColumns(), columns);
-      writes.getRows().forEach(row -> changes.add(new Change(null, row)));
-    } else if (data instanceof DeleteRowsEventData deletes) {
-      requireAll(deletes.getIncludedColumns(), columns);
-      deletes.getRows().forEach(row -> changes.add(new Change(row, null)));
-    } else if (data instanceof UpdateRowsEventData updates) {
-      requireAll(updates.getIncludedColumnsBeforeUpdate(), columns);
-      requireAll(updates.getIncludedColumns(), columns);
-      updates.getRows().forEach(row -> changes.add(new Change(row.getKey(), row.getValue())));
-    } else {
-      throw new DataFormatException("the type of the binlog event is not supported");
+    switch (data) {
+      case WriteRowsEventData writes -> {
+        requireAll(writes.getIncludedColumns(), columns);
+        writes.getRows().forEach(row -> changes.add(new Change(null, row)));
+      }
+      case DeleteRowsEventData deletes -> {
+        requireAll(deletes.getIncludedColumns(), columns);
+        deletes.getRows().forEach(row -> changes.add(new Change(row, null)));
+      }
+      case UpdateRowsEventData updates -> {
+        requireAll(updates.getIncludedColumnsBeforeUpdate(), columns);
+        requireAll(updates.getIncludedColumns(), columns);
+        updates.getRows().forEach(row -> changes.add(new Change(row.getKey(), row.getValue())));
+      }
+      case null, default ->
+          throw new DataFormatException("the type of the binlog event is not supported");
     }
     return changes;
   }

@@ -45,6 +45,7 @@ final class TableCheck {
       " has %s, which matched no column when capture started; check the spelling, because otherwise"
           + " the values that you meant to hide are captured";
 
+  @SuppressWarnings("InlineFormatString")
   private static final String CASCADES =
       "the binlog does not record foreign key cascades, so a table is read again whenever one may"
           + " have changed its rows (completely, unless the foreign key leads its primary key)."

@@ -2,6 +2,7 @@ package io.byssus.changes.binlog;
 
 import io.byssus.changes.columns.Addresses;
 import io.byssus.tables.mysql.MySqlType;
+import io.debezium.relational.Attribute;
 import io.debezium.relational.Column;
 import io.debezium.relational.ColumnEditor;
 import io.debezium.relational.Table;
@@ -38,6 +39,9 @@ final class TableDefinition {
       Action onUpdate) {}
 
   private static final int ADDRESS_LENGTH = 45;
+
+  /** In the schema history, marks a table whose floats are written with their shortest digits. */
+  static final String SHORTEST_DIGITS = "byssus.shortest-digits";
 
   private final TableId id;
   private final List<ColumnEditor> columns = new ArrayList<>();
@@ -142,6 +146,17 @@ final class TableDefinition {
   /** Whether two columns have the same name and decode values in the same way. */
   static boolean same(Column a, Column b) {
     return signature(a).equals(signature(b));
+  }
+
+  /**
+   * Whether an earlier release wrote keys that contain floats. On Java 17 it printed some of them
+   * with more digits, so that later changes would miss these rows.
+   */
+  static boolean hasOutdatedKeys(Table table) {
+    return table.attributeWithName(SHORTEST_DIGITS) == null
+        && table.primaryKeyColumns().stream()
+            .flatMap(column -> MySqlType.named(column.typeName()).stream())
+            .anyMatch(type -> type == MySqlType.FLOAT || type == MySqlType.DOUBLE);
   }
 
   private static List<List<Object>> signature(Table table) {
@@ -300,6 +315,7 @@ final class TableDefinition {
         .setDefaultCharsetName(charset)
         .setColumns(built)
         .setPrimaryKeyNames(key)
+        .addAttribute(Attribute.editor().name(SHORTEST_DIGITS).value(true).create())
         .create();
   }
 }

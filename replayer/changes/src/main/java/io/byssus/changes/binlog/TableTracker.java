@@ -199,6 +199,10 @@ final class TableTracker {
     } else if (table.isPresent() && !TableDefinition.same(table.get(), before.orElse(null))) {
       set(id, table);
       out.notice(Kind.REDEFINED, id, "its definition has changed in the database");
+    } else if (before.filter(TableDefinition::hasOutdatedKeys).isPresent()) {
+      set(id, table);
+      out.notice(
+          Kind.REDEFINED, id, "an earlier release may have written its keys with more digits");
     } else if (schema.failure(id).isPresent()) {
       out.notice(Kind.SUSPECT, id, "capture cannot convert its column types");
     }
@@ -275,6 +279,7 @@ final class TableTracker {
         boolean keepsRows =
             !hidesCascades
                 && !schema.hasUnusableColumn(id)
+                && known(id).filter(TableDefinition::hasOutdatedKeys).isEmpty()
                 && previous.containsKey(id)
                 && ColumnChange.ENGINES.contains(previous.get(id).engine());
         if (keepsRows && change.keepsValues(schema.columnFilter(id))) {

@@ -35,7 +35,8 @@ public final class ExactValues extends MariaDbValueConverters {
         config.binaryHandlingMode(),
         time -> time,
         config.getEventConvertingFailureHandlingMode(),
-        config.getServiceRegistry());
+        config.getServiceRegistry(),
+        config.getUnavailableValuePlaceholder());
     this.characterSets = characterSets;
   }
 

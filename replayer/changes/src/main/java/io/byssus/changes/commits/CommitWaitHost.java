@@ -127,7 +127,7 @@ public final class CommitWaitHost implements AutoCloseable {
     WaitLoop loop = loops.computeIfAbsent(target, absent -> start(target, namespace));
     loop.add(commits, result);
     callers.incrementAndGet();
-    var unused = result.whenComplete((done, failure) -> callers.decrementAndGet());
+    var _ = result.whenComplete((done, failure) -> callers.decrementAndGet());
     return loop;
   }
 

@@ -54,7 +54,7 @@ final class WaitLoop {
     } else {
       var caller = new Caller(commits, result);
       arrived.add(caller);
-      var unused =
+      var _ =
           result.exceptionally(
               failure -> {
                 arrived.remove(caller);

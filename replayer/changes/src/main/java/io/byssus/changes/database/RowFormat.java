@@ -45,6 +45,7 @@ public final class RowFormat {
   }
 
   /** Whether the table's columns are still those that this format writes. */
+  @SuppressWarnings("ReferenceEquality")
   public boolean isOf(Schema envelope) {
     return this.envelope == envelope;
   }

@@ -126,7 +126,7 @@ final class DynamoDbStream implements ChangeStream {
     if (batch.needsHeartbeat()) {
       records.add(StreamMark.heartbeat(partition, offset));
     }
-    return records;
+    return Collections.unmodifiableList(records);
   }
 
   private int listTables() {

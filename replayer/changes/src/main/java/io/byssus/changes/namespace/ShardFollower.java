@@ -108,7 +108,7 @@ final class ShardFollower implements AutoCloseable {
                 namespace.readAsync(shard.number, shard.position, wait, pageBytes),
                 clock.millis());
         shard.read = read;
-        var unused = read.page.whenComplete((page, failure) -> completed.add(read));
+        var _ = read.page.whenComplete((page, failure) -> completed.add(read));
       }
     }
   }

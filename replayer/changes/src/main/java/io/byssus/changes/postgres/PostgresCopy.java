@@ -16,6 +16,7 @@ final class PostgresCopy extends ChunkedCopy {
    * The wait for a lock is shorter than the default {@code deadlock_timeout}, so that the server
    * never ends a migration because of a deadlock with a chunk.
    */
+  @SuppressWarnings("InlineFormatString")
   private static final String CHUNK =
       "SET LOCAL lock_timeout = '250ms'; SET LOCAL statement_timeout = %d; SET LOCAL enable_sort ="
           + " %b";

@@ -15,6 +15,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -108,7 +109,7 @@ final class PostgresStream implements ChangeStream {
     if (records.isEmpty()) {
       Await.pause(IDLE_PAUSE);
     }
-    return records;
+    return Collections.unmodifiableList(records);
   }
 
   private void pollCreation(List<SourceRecord> records)

@@ -11,6 +11,7 @@ import io.byssus.tables.StaleColumns;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -230,7 +231,7 @@ final class RereadRows {
     runEnds.forEach(
         (place, end) ->
             completed.set(place, replace(kept.get(place), end, current.get(key(end)), logs)));
-    return completed;
+    return Collections.unmodifiableList(completed);
   }
 
   /** Replaces the changes of a {@link Run}, at the position of its first one. */

@@ -36,7 +36,7 @@ enum WireFormat {
 
   /** A message of the replication stream, whose content {@link Pgoutput} reads. */
   PGOUTPUT {
-    /** The letter w, two LSNs and a time. */
+    // The letter w, two LSNs and a time.
     private static final int PREFIX_BYTES = 25;
 
     @Override
@@ -56,7 +56,7 @@ enum WireFormat {
       }
     }
 
-    /** Copies a tuple with its tag, and returns the number of bytes read. */
+    // Copies a tuple with its tag, and returns the number of bytes read.
     private int tuple(DataInputStream in, DataOutputStream out) throws IOException {
       int read = copy(in, 1, out) + Short.BYTES;
       int columns = in.readShort();

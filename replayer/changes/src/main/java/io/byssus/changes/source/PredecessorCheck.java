@@ -35,6 +35,7 @@ final class PredecessorCheck implements AutoCloseable {
   /** Capture of an earlier format may not respond to probes. */
   private static final int PROBE_FORMAT = 4;
 
+  @SuppressWarnings("InlineFormatString")
   private static final String REASON =
       "generation %d was stopped or behind when it was replaced, so subscribers and Iceberg tables"
           + " of changes may get only the resulting rows, as part of a snapshot";

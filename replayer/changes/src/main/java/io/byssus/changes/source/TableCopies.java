@@ -382,7 +382,7 @@ final class TableCopies implements AutoCloseable {
   @Override
   public void close() {
     if (copy != null) {
-      try (CopyWriter unused = writer) {
+      try (CopyWriter _ = writer) {
         copy.close();
       } catch (DatabaseException e) {
         log.info("Failed to close a snapshot: {}", e.getMessage());

@@ -40,7 +40,7 @@ final class TableComparison {
   private static final Comparator<RowKey> NUMBERS_IN_ORDER =
       Comparator.<RowKey>comparingInt(key -> key.partitionKey().length())
           .thenComparing(RowKey::partitionKey)
-          .thenComparing(key -> key.sortKey().length())
+          .thenComparingInt(key -> key.sortKey().length())
           .thenComparing(RowKey::sortKey);
 
   private static final int PAGE = 1_000;

@@ -50,7 +50,7 @@ record TargetMirror(TargetCopy copy) implements Mirror {
         return all.next();
       }
 
-      /** The copy owns the connection. */
+      // The copy owns the connection.
       @Override
       public void close() {}
     };

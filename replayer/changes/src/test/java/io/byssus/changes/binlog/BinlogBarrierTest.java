@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.github.shyiko.mysql.binlog.BinaryLogClient;
 import io.debezium.connector.base.ChangeEventQueue;
-import io.debezium.connector.base.DefaultQueueProvider;
 import io.debezium.pipeline.DataChangeEvent;
 import io.debezium.util.LoggingContext;
 import java.io.IOException;
@@ -29,7 +28,6 @@ class BinlogBarrierTest {
           .pollInterval(Duration.ofMillis(1))
           .maxBatchSize(1)
           .maxQueueSize(8)
-          .queueProvider(new DefaultQueueProvider<>(8))
           .loggingContextSupplier(() -> LoggingContext.forConnector("test", "test", "test"))
           .build();
   private final BinlogBarrier barrier = new BinlogBarrier(POSITION, progress, queue);

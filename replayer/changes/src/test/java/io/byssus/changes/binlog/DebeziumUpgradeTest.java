@@ -42,7 +42,8 @@ class DebeziumUpgradeTest {
         "BinlogFieldReader BinlogValueConverters ConnectionConfiguration GuardrailValidator"
             + " JdbcValueConverters MariaDbChangeEventSourceFactory MariaDbConnection"
             + " MariaDbConnectionConfiguration MariaDbConnectorTask MariaDbDatabaseSchema"
-            + " MariaDbFieldReader MariaDbValueConverters TemporalPrecisionMode",
+            + " MariaDbFieldReader MariaDbValueConverters QueueProvider QueueProviderService"
+            + " RelationalDatabaseConnectorConfig TemporalPrecisionMode",
         String.join(" ", absent),
         "compare BinlogTask with the new MariaDbConnectorTask; see decision 0034");
   }

@@ -64,6 +64,16 @@ class ServerConnectionsTest {
   }
 
   @Test
+  void theConnectionsOfDebeziumLeaveNoTransactionOpen() throws Exception {
+    Configuration jdbc = settings(Servers.mariadb().port());
+    try (var debezium = new ServerConnections(jdbc, new MariaDbConnectorConfig(jdbc)).open()) {
+      assertTrue(debezium.connection().getAutoCommit());
+      debezium.close();
+      assertTrue(debezium.connection().getAutoCommit(), "after connecting again");
+    }
+  }
+
+  @Test
   void anUnreachableAddressConfirmsNoEndAndAnotherServerWithTheSameIdEndsTheTask()
       throws Exception {
     try (var loop = new ProxyLoop();
@@ -177,7 +187,8 @@ class ServerConnectionsTest {
 
   private static Connection connect(DatabaseServer server, String name) throws SQLException {
     Connection connection =
-        DatabaseConnection.connect("127.0.0.1", server.port(), Map.of("user", "successor"));
+        DatabaseConnection.connect(
+            "127.0.0.1", server.port(), Map.of("user", "successor", "sslMode", "disable"));
     try (Statement session = connection.createStatement()) {
       ServerConnections.replaceSession(session, name);
     }

@@ -40,7 +40,8 @@ class VisibleCommitsTest {
         "GRANT SELECT ON " + readable + " TO " + name);
     String count = "SELECT COUNT(*) FROM " + name + ".t";
     try (Connection copy =
-        DatabaseConnection.connect("127.0.0.1", mysql.port(), Map.of("user", name))) {
+        DatabaseConnection.connect(
+            "127.0.0.1", mysql.port(), Map.of("user", name, "sslMode", "disable"))) {
       var server = new ServerState(copy);
       mysql.execute("SET GLOBAL sync_binlog = 0, GLOBAL binlog_group_commit_sync_delay = 1000000");
       BinlogPosition before;
@@ -73,7 +74,8 @@ class VisibleCommitsTest {
     var nanos = new AtomicLong();
     var commits = new VisibleCommits(nanos::get);
     try (Connection copy =
-        DatabaseConnection.connect("127.0.0.1", mysql.port(), Map.of("user", "flushing"))) {
+        DatabaseConnection.connect(
+            "127.0.0.1", mysql.port(), Map.of("user", "flushing", "sslMode", "disable"))) {
       commits.position(copy, "a");
       commits.position(copy, "a");
       commits.returned("a");

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class CharacterSetsTest {
   @ParameterizedTest
   @EnumSource(Engine.class)
+  @SuppressWarnings("InlineFormatString")
   void everyCharacterOfEverySetIsDecodedAsTheServerDoes(Engine engine) throws SQLException {
     DatabaseServer server = Servers.of(engine);
     var decoders = new CharacterSets(server::connect);

@@ -311,6 +311,7 @@ final class RandomDdl {
     }
   }
 
+  @SuppressWarnings("InlineFormatString")
   private void partitions(Table table, String database) throws SQLException {
     String name = table.quoted();
     String plain = freeName(database);

@@ -325,6 +325,7 @@ final class RandomValues {
     };
   }
 
+  @SuppressWarnings("AnnotateFormatMethod")
   private static String format(String format, Object... arguments) {
     return String.format(Locale.ROOT, format, arguments);
   }

@@ -22,6 +22,7 @@ import software.amazon.awssdk.services.dynamodb.model.TableDescription;
 class DynamoDbDefinitionTest {
   private static final String KEY = "accessKeyIdFile: id, secretAccessKeyFile: key";
 
+  @SuppressWarnings("InlineFormatString")
   private static ChangeSourceSpec read(String block) {
     String yaml =
         """

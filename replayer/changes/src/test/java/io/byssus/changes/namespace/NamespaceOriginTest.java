@@ -13,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class NamespaceOriginTest {
+  @SuppressWarnings("InlineFormatString")
   private static ChangeSourceSpec read(String spec) {
     String yaml = "{apiVersion: byssus/v1, kind: ChangeSource, metadata: {name: s}, spec: {%s}}";
     return (ChangeSourceSpec) Definitions.read(yaml.formatted(spec)).get(0).spec();

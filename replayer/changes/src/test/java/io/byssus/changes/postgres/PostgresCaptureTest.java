@@ -45,6 +45,7 @@ class PostgresCaptureTest {
 
   @Test
   @Tag("integration")
+  @SuppressWarnings("InlineFormatString")
   void aValueHasTheSameJsonInSnapshotsChangesAndVerification() throws Exception {
     String insert =
         """

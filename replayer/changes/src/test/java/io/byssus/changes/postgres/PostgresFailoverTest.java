@@ -203,6 +203,7 @@ class PostgresFailoverTest {
   }
 
   /** Waits until the standby has the WAL, and has reported that to the primary. */
+  @SuppressWarnings("InlineFormatString")
   private void awaitStandby() throws SQLException {
     String end = Mirrors.value(server, "SELECT pg_current_wal_flush_lsn()");
     String received =

@@ -174,6 +174,7 @@ class PostgresServerTest {
   }
 
   @Test
+  @SuppressWarnings("InlineFormatString")
   void aTaskThatDoesNotPollStaysConnectedAndDoesNotBlockAShutdown() throws Exception {
     server.administer("GRANT pg_read_all_stats TO app");
     server.execute("INSERT INTO orders VALUES (3)");
@@ -260,6 +261,7 @@ class PostgresServerTest {
   }
 
   @Test
+  @SuppressWarnings("InlineFormatString")
   void aCommitThatWaitsForAStandbyIsPublishedOnlyOnceItIsVisible() throws Exception {
     restart("data", "synchronous_standby_names=absent");
     var insert =

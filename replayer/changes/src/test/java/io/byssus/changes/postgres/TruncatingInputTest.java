@@ -23,6 +23,7 @@ import org.postgresql.copy.CopyOut;
 /** Fails if an upgrade of the driver removes or bypasses the private fields of the filter. */
 @Tag("integration")
 class TruncatingInputTest {
+  @SuppressWarnings("InlineFormatString")
   private static final String URL =
       "jdbc:postgresql://127.0.0.1:%d/shop?user=app&sslmode=disable&gssEncMode=disable"
           + "&assumeMinServerVersion=12&socketTimeout=30";

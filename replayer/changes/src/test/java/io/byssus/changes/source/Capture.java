@@ -320,7 +320,7 @@ public final class Capture implements AutoCloseable {
     producer.flush();
     task.commit();
     written.addAll(now);
-    return now;
+    return List.copyOf(now);
   }
 
   private Written written(SourceRecord record, Future<RecordMetadata> sent)

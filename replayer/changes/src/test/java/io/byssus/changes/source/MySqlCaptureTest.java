@@ -47,6 +47,22 @@ class MySqlCaptureTest {
     }
   }
 
+  @Test
+  void aTransactionWithATaggedGtidIsCaptured() throws Exception {
+    mysql.execute("CREATE DATABASE tags", "CREATE TABLE tags.t(id INT PRIMARY KEY)");
+    try (var capture = Capture.of("mysql-tags", Capture.spec(mysql, "tags.t"))) {
+      var table = new MirroredTable(capture, "tags", "t");
+      table.awaitSnapshots(1);
+      mysql.execute(
+          "SET gtid_next = 'AUTOMATIC:batch'",
+          "INSERT INTO tags.t VALUES (1)",
+          "SET gtid_next = 'AUTOMATIC'",
+          "INSERT INTO tags.t VALUES (2)");
+      table.awaitEqual(mysql);
+      assertEquals(List.of("{\"id\":1}", "{\"id\":2}"), table.inserts());
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"OFF", "ON"})
   void aTaskResumesWithinATransaction(String compression) throws Exception {

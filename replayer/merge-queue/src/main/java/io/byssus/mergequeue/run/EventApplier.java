@@ -88,6 +88,7 @@ final class EventApplier implements Processor<byte[], byte[], Void, Void> {
   }
 
   /** Stores the rows that have changed. */
+  @SuppressWarnings("ReferenceEquality")
   private void store() {
     Map<String, MessageLite> rows = machine.state().rows();
     rows.forEach(

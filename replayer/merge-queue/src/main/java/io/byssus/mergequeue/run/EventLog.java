@@ -38,7 +38,7 @@ final class EventLog implements AutoCloseable {
   CompletableFuture<Long> append(QueueEvent event) {
     CompletableFuture<Long> offset = new CompletableFuture<>();
     try {
-      var unused =
+      var _ =
           producer.send(
               new ProducerRecord<>(
                   partition.topic(), partition.partition(), null, event.toByteArray()),

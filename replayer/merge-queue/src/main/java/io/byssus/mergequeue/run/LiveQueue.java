@@ -122,7 +122,7 @@ public final class LiveQueue implements AutoCloseable {
   }
 
   private void report(QueueEvent event) {
-    var unused =
+    var _ =
         events
             .append(event)
             .exceptionally(

@@ -7,6 +7,7 @@ import io.byssus.proto.mergequeue.v1.GetQueueResponse;
 import io.byssus.proto.mergequeue.v1.Step;
 import io.byssus.proto.mergequeue.v1.WaitingChange;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -121,7 +122,7 @@ final class BranchReader {
         break;
       }
     }
-    return steps;
+    return Collections.unmodifiableList(steps);
   }
 
   /** The changes that came with a commit: their heads came with it, or it was made of them. */

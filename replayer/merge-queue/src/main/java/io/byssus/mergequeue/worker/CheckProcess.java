@@ -87,7 +87,7 @@ final class CheckProcess {
     arguments.addAll(List.of("sh", "-c", SUPERVISOR, "sh", UUID.randomUUID().toString(), command));
     CheckProcess check = new CheckProcess(isolation.command(folder, arguments).start(), output);
     check.reader.start();
-    var unused = check.process.onExit().thenRun(check.ended::countDown);
+    var _ = check.process.onExit().thenRun(check.ended::countDown);
     try {
       OutputStream input = check.process.getOutputStream();
       input.write('\n');

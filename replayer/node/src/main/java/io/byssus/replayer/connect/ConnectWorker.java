@@ -192,28 +192,30 @@ final class ConnectWorker implements AutoCloseable {
 
   /** Takes a step; the callback is given what went wrong, or null. */
   void take(ConnectorPlanner.Step step, Consumer<Throwable> done) {
-    if (step instanceof ConnectorPlanner.Put put) {
-      try {
-        connectorTopics.createDeadLetterTopic(put.configuration());
-      } catch (KafkaException e) {
-        done.accept(e);
-        return;
+    switch (step) {
+      case ConnectorPlanner.Put put -> {
+        try {
+          connectorTopics.createDeadLetterTopic(put.configuration());
+        } catch (KafkaException e) {
+          done.accept(e);
+          return;
+        }
+        herder.putConnectorConfig(
+            put.connector(), put.configuration(), true, (error, _) -> done.accept(error));
       }
-      herder.putConnectorConfig(
-          put.connector(), put.configuration(), true, (error, result) -> done.accept(error));
-    } else if (step instanceof ConnectorPlanner.Delete delete) {
-      herder.deleteConnectorConfig(delete.connector(), (error, result) -> done.accept(error));
-    } else if (step instanceof ConnectorPlanner.SetStopped set && set.stopped()) {
-      herder.stopConnector(set.connector(), (error, result) -> done.accept(error));
-    } else if (step instanceof ConnectorPlanner.SetStopped) {
-      try {
-        herder.resumeConnector(step.connector());
-        done.accept(null);
-      } catch (KafkaException e) {
-        done.accept(e);
+      case ConnectorPlanner.Delete delete ->
+          herder.deleteConnectorConfig(delete.connector(), (error, _) -> done.accept(error));
+      case ConnectorPlanner.SetStopped set when set.stopped() ->
+          herder.stopConnector(set.connector(), (error, _) -> done.accept(error));
+      case ConnectorPlanner.SetStopped _ -> {
+        try {
+          herder.resumeConnector(step.connector());
+          done.accept(null);
+        } catch (KafkaException e) {
+          done.accept(e);
+        }
       }
-    } else {
-      herder.restartFailed(step.connector(), done);
+      default -> herder.restartFailed(step.connector(), done);
     }
   }
 

@@ -42,7 +42,7 @@ public record CheckedStores(String name) implements KeyValueBytesStoreSupplier {
   @Override
   public KeyValueStore<Bytes, byte[]> get() {
     return new RocksDBStore(name, metricsScope()) {
-      /** Asks the filters first, because RocksDB's own miss throws and catches a C++ exception. */
+      // Asks the filters first, because RocksDB's own miss throws and catches a C++ exception.
       @Override
       public synchronized byte[] get(Bytes key) {
         var found = new Holder<byte[]>();

@@ -211,7 +211,7 @@ final class DamagedStateTest {
     try (var producer = kafka.producer("test", Map.of())) {
       for (int i = 0; i < entries; i++, sent++) {
         byte[] key = Ints.toByteArray(stored++);
-        var unused = producer.send(new ProducerRecord<>(INPUT.topic(), key, new byte[valueBytes]));
+        var _ = producer.send(new ProducerRecord<>(INPUT.topic(), key, new byte[valueBytes]));
       }
     }
   }

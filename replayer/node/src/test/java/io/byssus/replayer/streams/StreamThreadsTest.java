@@ -136,8 +136,7 @@ final class StreamThreadsTest implements StreamsLoop.Application {
   private void send() {
     try (var producer = kafka.producer("test", Map.of())) {
       for (int i = 0; i < KEYS * RECORDS_PER_KEY; i++) {
-        var unused =
-            producer.send(new ProducerRecord<>(INPUT, Ints.toByteArray(i % KEYS), new byte[1]));
+        var _ = producer.send(new ProducerRecord<>(INPUT, Ints.toByteArray(i % KEYS), new byte[1]));
       }
     }
   }

@@ -354,7 +354,7 @@ final class StreamsLoopTest {
     topics.create("backlog", 1, Map.of());
     try (var producer = kafka.producer("test", Map.of())) {
       for (int i = 0; i < records; i++) {
-        var unused = producer.send(new ProducerRecord<>("backlog", new byte[1]));
+        var _ = producer.send(new ProducerRecord<>("backlog", new byte[1]));
       }
     }
     application.backlog = Optional.of("backlog");

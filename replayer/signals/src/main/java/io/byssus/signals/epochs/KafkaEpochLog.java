@@ -123,7 +123,7 @@ final class KafkaEpochLog implements EpochLog, AutoCloseable {
     producer.inTransaction(
         () -> {
           // If a send fails, so does the commit.
-          var unused = last.apply(send(records)).map(producer::send);
+          var _ = last.apply(send(records)).map(producer::send);
           producer.sendOffsetsToTransaction(offsets, member.groupMetadata());
         });
   }

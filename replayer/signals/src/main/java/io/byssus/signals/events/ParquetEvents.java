@@ -50,34 +50,31 @@ final class ParquetEvents implements HistoryFile {
   }
 
   private static Object value(Object value) {
-    if (value instanceof Map<?, ?> struct) {
-      Map<String, Object> fields = object(struct);
-      fields.values().removeIf(Objects::isNull);
-      return fields;
-    } else if (value instanceof ParquetValue.Entries map) {
-      return object(map.entries());
-    } else if (value instanceof List<?> list) {
-      return list.stream().map(ParquetEvents::value).toList();
-    } else if (value instanceof ParquetValue.Json json) {
-      return json.text();
-    } else if (value instanceof ParquetValue.Undecoded bad) {
-      return bad.stored() instanceof byte[] text
-          ? new String(text, StandardCharsets.UTF_8)
-          : value(bad.stored());
-    } else if (value instanceof Float number) {
-      return Double.parseDouble(number.toString());
-    } else if (value instanceof LocalDateTime local) {
-      return local.toInstant(ZoneOffset.UTC).toString();
-    } else if (value instanceof OffsetTime time) {
-      return time.toLocalTime().toString();
-    } else if (value instanceof UUID id) {
-      ByteBuffer bytes = ByteBuffer.allocate(2 * Long.BYTES);
-      bytes.putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits());
-      return value(bytes.array());
-    } else if (value instanceof byte[] bytes) {
-      return Base64.getEncoder().encodeToString(bytes);
-    }
-    return value instanceof Temporal ? value.toString() : value;
+    return switch (value) {
+      case Map<?, ?> struct -> {
+        Map<String, Object> fields = object(struct);
+        fields.values().removeIf(Objects::isNull);
+        yield fields;
+      }
+      case ParquetValue.Entries map -> object(map.entries());
+      case List<?> list -> list.stream().map(ParquetEvents::value).toList();
+      case ParquetValue.Json json -> json.text();
+      case ParquetValue.Undecoded bad ->
+          bad.stored() instanceof byte[] text
+              ? new String(text, StandardCharsets.UTF_8)
+              : value(bad.stored());
+      case Float number -> Double.parseDouble(number.toString());
+      case LocalDateTime local -> local.toInstant(ZoneOffset.UTC).toString();
+      case OffsetTime time -> time.toLocalTime().toString();
+      case UUID id -> {
+        ByteBuffer bytes = ByteBuffer.allocate(2 * Long.BYTES);
+        bytes.putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits());
+        yield value(bytes.array());
+      }
+      case byte[] bytes -> Base64.getEncoder().encodeToString(bytes);
+      case Temporal other -> other.toString();
+      case null, default -> value;
+    };
   }
 
   private static Map<String, Object> object(Map<?, ?> entries) {

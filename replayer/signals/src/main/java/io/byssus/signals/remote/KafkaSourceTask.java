@@ -337,7 +337,7 @@ public final class KafkaSourceTask extends SourceTask {
   }
 
   private void disconnect() {
-    try (RemoteReader unused = reader) {
+    try (RemoteReader _ = reader) {
       reader = null;
     }
   }
@@ -346,7 +346,7 @@ public final class KafkaSourceTask extends SourceTask {
   public void stop() {
     if (local != null) {
       RUNNING.remove(config.positionTopic(), this);
-      try (Topics unused = local) {
+      try (Topics _ = local) {
         disconnect();
       }
     }

@@ -164,7 +164,7 @@ record LakeHistory(
     try {
       var members = new ExecutorCompletionService<Void>(pool);
       for (int i = 0; i < threads; i++) {
-        var unused =
+        var _ =
             members.submit(
                 () -> {
                   try (var copy = new SharedCopy(topics, kafka, group, copies, files, n -> {})) {

@@ -261,7 +261,7 @@ final class SharedCopy implements AutoCloseable {
     producer.beginTransaction();
     for (ProducerRecord<byte[], byte[]> record : batch) {
       // If the send fails, so does the commit.
-      var unused = producer.send(record);
+      var _ = producer.send(record);
     }
     producer.sendOffsetsToTransaction(
         Map.of(partition, progress.toOffset()), member.groupMetadata());

@@ -18,6 +18,7 @@ import io.byssus.tables.flow.FlowContext;
 import io.byssus.tables.flow.GenerationFlow;
 import io.byssus.tables.flow.TableFlow;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -117,6 +118,6 @@ public record SignalStages(FlowContext context) {
               Topics.partitions(names.byResult(), spec.partitions()),
               Deferred.PROBED));
     }
-    return stages;
+    return Collections.unmodifiableList(stages);
   }
 }

@@ -42,7 +42,7 @@ public record S3Spec(String region, Optional<String> endpoint, Optional<KeyFiles
   static void check(EventSource source, Section spec) {
     long inS3 = source.history().stream().filter(one -> one.startsWith(S3Files.SCHEME)).count();
     if (inS3 == 0) {
-      source.s3().ifPresent(unused -> spec.problem("s3", "needs an s3:// address in 'history'"));
+      source.s3().ifPresent(_ -> spec.problem("s3", "needs an s3:// address in 'history'"));
       return;
     }
     if (inS3 < source.history().size()) {

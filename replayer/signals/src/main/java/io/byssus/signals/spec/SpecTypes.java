@@ -136,26 +136,31 @@ public final class SpecTypes {
 
   private static TableType results(EventSpec spec) {
     Map<String, ValueType> fields = new LinkedHashMap<>();
-    if (spec instanceof SignalSpec signal) {
-      ValueType value = value(signal);
-      if (value instanceof Row row) {
-        fields.putAll(row.fields());
-      } else if (value.kind() != Kind.JSON) {
-        fields.put("value", value);
+    switch (spec) {
+      case SignalSpec signal -> {
+        ValueType value = value(signal);
+        if (value instanceof Row row) {
+          fields.putAll(row.fields());
+        } else if (value.kind() != Kind.JSON) {
+          fields.put("value", value);
+        }
       }
-    } else if (spec instanceof SessionSpec session) {
-      fields.put("end", ValueType.TIMESTAMP);
-      fields.put("open", ValueType.BOOLEAN);
-      fields.put("count", ValueType.INTEGER);
-      session.values().forEach(value -> fields.put(value.name(), value.result()));
-    } else if (spec instanceof AggregateSpec aggregate) {
-      fields.putAll(aggregate.fields());
-      if (!aggregate.isOverTable()) {
+      case SessionSpec session -> {
+        fields.put("end", ValueType.TIMESTAMP);
+        fields.put("open", ValueType.BOOLEAN);
+        fields.put("count", ValueType.INTEGER);
+        session.values().forEach(value -> fields.put(value.name(), value.result()));
+      }
+      case AggregateSpec aggregate -> {
+        fields.putAll(aggregate.fields());
+        if (!aggregate.isOverTable()) {
+          fields.put("until", ValueType.TIMESTAMP);
+        }
+      }
+      default -> {
+        fields.put("since", ValueType.TIMESTAMP);
         fields.put("until", ValueType.TIMESTAMP);
       }
-    } else {
-      fields.put("since", ValueType.TIMESTAMP);
-      fields.put("until", ValueType.TIMESTAMP);
     }
     ValueType key = spec instanceof AggregateSpec aggregate ? aggregate.key() : user(spec);
     return new TableType(

@@ -19,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -273,7 +274,7 @@ public final class JoinRules extends Rules {
       entries.add(entry);
       step.spend(entry.value().length);
     }
-    return entries;
+    return Collections.unmodifiableList(entries);
   }
 
   /** Starts or continues the step's scan; returns whether it has the event's value. */

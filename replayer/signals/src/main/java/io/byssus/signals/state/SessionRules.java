@@ -5,6 +5,7 @@ import io.byssus.signals.spec.SessionSpec;
 import io.byssus.signals.state.Section.Entry;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 
@@ -36,7 +37,7 @@ final class SessionRules extends SummaryRules {
       }
     }
     if (!create) {
-      return near;
+      return Collections.unmodifiableList(near);
     }
     if (near.isEmpty()) {
       return List.of(create(state, timeMs, timeMs));

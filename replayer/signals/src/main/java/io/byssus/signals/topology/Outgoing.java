@@ -20,6 +20,7 @@ import org.apache.kafka.streams.processor.StreamPartitioner;
 @SuppressWarnings("ArrayRecordComponent") // Kafka's own form; it is only passed on.
 record Outgoing(String topic, String user, byte[] value) {
   /** The first partition for what is nobody's. */
+  @SuppressWarnings("removal") // StreamPartitioner has no other abstract method yet.
   static final StreamPartitioner<byte[], Outgoing> BY_USER =
       (topic, key, value, partitions) ->
           Optional.of(Set.of(value.user().isEmpty() ? 0 : partition(value.user(), partitions)));

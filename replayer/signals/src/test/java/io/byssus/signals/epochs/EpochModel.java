@@ -148,6 +148,7 @@ final class EpochModel {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private void run(int steps) {
     for (int i = 0; i < steps; i++) {
       Runnable process = processes.get(random.nextInt(processes.size()));

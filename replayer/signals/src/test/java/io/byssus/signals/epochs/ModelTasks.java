@@ -50,7 +50,7 @@ final class ModelTasks {
   }
 
   /** A task's store: rows, and the keys that have deferred work. */
-  private record State(Map<String, String> rows, Map<String, String> deferred) {
+  record State(Map<String, String> rows, Map<String, String> deferred) {
     State copy() {
       return new State(new TreeMap<>(rows), new TreeMap<>(deferred));
     }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,7 +19,8 @@ final class JsonLinesTest {
   void encodingsAndLineEndsMakeNoDifference(String encoding, boolean marked) throws IOException {
     for (String end : List.of("\n", "\r\n", "\r")) {
       String text = (marked ? "\uFEFF" : "") + "{\"a\":\"Å…\"}" + end + " " + end + "{}";
-      try (var lines = new JsonLines(new ByteArrayInputStream(text.getBytes(encoding)))) {
+      try (var lines =
+          new JsonLines(new ByteArrayInputStream(text.getBytes(Charset.forName(encoding))))) {
         assertEquals("{\"a\":\"Å…\"}", new String(lines.next(), UTF_8));
         assertEquals("{}", new String(lines.next(), UTF_8));
         assertEquals(3, lines.line());

@@ -11,6 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which events of a changed definition's last source the served results can need. */
 final class LostEventsTest {
+  @SuppressWarnings("InlineFormatString")
   private static EventSpec signal(String spec) {
     String yaml = "{apiVersion: byssus/v1, kind: Signal, metadata: {name: a}, spec: {%s}}";
     return (EventSpec) Definitions.read(yaml.formatted(spec)).get(0).spec();

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 final class LifetimeTest {
   private static final long FOREVER = -1;
 
+  @SuppressWarnings("InlineFormatString")
   private static List<Long> days(String kind, String settings) {
     String yaml = "{apiVersion: byssus/v1, kind: %s, metadata: {name: a}, spec: {topic: t, %s}}";
     EventSpec spec = (EventSpec) Definitions.read(yaml.formatted(kind, settings)).get(0).spec();

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class S3SpecTest {
   private static final String LAKE = "topic: t, id: event.id, history: ['s3://lake/a'], $S3";
 
+  @SuppressWarnings("InlineFormatString")
   private static Object read(String kind, String spec) {
     String yaml = "{apiVersion: byssus/v1, kind: %s, metadata: {name: a}, spec: {%s}}";
     String s3 = "s3: {region: eu-west-1, defaultCredentials: true}";

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class SessionSpecTest {
+  @SuppressWarnings("InlineFormatString")
   private static SessionSpec read(String settings) {
     String yaml =
         "{apiVersion: byssus/v1, kind: Session, metadata: {name: a}, spec: {topic: t, %s}}";

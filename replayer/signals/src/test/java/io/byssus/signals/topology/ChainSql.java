@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 
 /** Computes each definition of a chain in DuckDB, from the final results of those before it. */
 record ChainSql(SqlResults sql, ChainScenario scenario) {
+  @SuppressWarnings("InlineFormatString")
   private static final String TOPIC =
       """
       SELECT j->>'user' AS "user", (j->>'time')::BIGINT AS "time", j->>'id' AS id,
@@ -43,6 +44,7 @@ record ChainSql(SqlResults sql, ChainScenario scenario) {
       QUALIFY row_number() OVER (PARTITION BY usr, t, lists.id ORDER BY k DESC) = 1
       """;
 
+  @SuppressWarnings("InlineFormatString")
   private static final String SIGNALS =
       """
       SELECT 0, "user", iso("time") || '/' || id,

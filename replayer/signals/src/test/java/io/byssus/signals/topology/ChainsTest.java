@@ -38,6 +38,7 @@ final class ChainsTest {
     return new ChainRun(input + "---\n" + reader, state, PartitionState.STEP_BUDGET);
   }
 
+  @SuppressWarnings("InlineFormatString")
   private static void add(ChainRun run, String user, int id, String fields) {
     String json = "{\"user\":\"%s\",\"time\":%d,\"id\":%d,%s}";
     run.add("events", json.formatted(user, BEGIN + id * 1_000L, id, fields));

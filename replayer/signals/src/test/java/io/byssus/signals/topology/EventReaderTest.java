@@ -207,6 +207,7 @@ final class EventReaderTest {
 
   @Test
   @Tag("integration")
+  @SuppressWarnings("InlineFormatString")
   void decimalsOfARegistryKeepTheirDigits() throws IOException {
     String decimal = "{'type':'bytes','logicalType':'decimal','precision':20,'scale':2}";
     String record =

@@ -17,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class KeyReaderTest {
+  @SuppressWarnings("InlineFormatString")
   private static final String JOIN =
       """
       {apiVersion: byssus/v1, kind: Signal, metadata: {name: s}, spec: {topic: t, user: %s,

@@ -61,6 +61,7 @@ final class TrainingSetsDifferentialTest {
   @TempDir private Path folder;
 
   /** A generation, with its namespaces. */
+  @SuppressWarnings("InlineFormatString")
   private static final class Run implements AutoCloseable {
     private final TopologyTrial trial;
     private final ServedAggregate served;

@@ -16,6 +16,7 @@ import io.byssus.tables.RowKey;
 import io.byssus.tables.TableRecord;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -85,7 +86,7 @@ final class NamespaceMirror implements TargetCopy {
     } catch (NamespaceNotFoundException e) {
       return List.of();
     }
-    return keys;
+    return Collections.unmodifiableList(keys);
   }
 
   @Override

@@ -65,7 +65,7 @@ record RedisCopy(
       List<String> arguments = new ArrayList<>(List.of(field));
       some.forEach(key -> arguments.add(RedisWriter.owner(table, key)));
       List<String> names = some.stream().map(this::name).toList();
-      List<?> found = (List<?>) writer.redis().call(open -> open.eval(READ, names, arguments));
+      List<?> found = writer.redis().call(open -> (List<?>) open.eval(READ, names, arguments));
       for (int i = 0; i < some.size(); i++) {
         if (found.get(i) instanceof String value) {
           values.accept(some.get(i), value);

@@ -2,10 +2,8 @@ package io.byssus.sinks.redis;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import redis.clients.jedis.JedisPooled;
-import redis.clients.jedis.Protocol;
+import redis.clients.jedis.RedisClient;
 import redis.clients.jedis.exceptions.JedisDataException;
-import redis.clients.jedis.util.SafeEncoder;
 
 /**
  * Detects that Redis may have lost acknowledged writes: it restarted from an older dump, a replica
@@ -36,6 +34,7 @@ final class RedisRestarts {
   }
 
   /** Creates the key if it does not exist; only the first successful call has an effect. */
+  @SuppressWarnings("deprecation") // Users' ACLs allow this command, but not its successor.
   void register() {
     if (!registered) {
       redis.call(open -> open.setnx(key, runId(open)));
@@ -70,14 +69,13 @@ final class RedisRestarts {
   }
 
   /** Identifies the process of the server. */
-  static String runId(JedisPooled redis) {
+  static String runId(RedisClient redis) {
     return info(redis, "server", RUN_ID);
   }
 
-  private static String info(JedisPooled redis, String section, Pattern field) {
+  private static String info(RedisClient redis, String section, Pattern field) {
     try {
-      Object info = redis.sendCommand(Protocol.Command.INFO, section);
-      Matcher id = field.matcher(SafeEncoder.encode((byte[]) info));
+      Matcher id = field.matcher(redis.info(section));
       return id.find() ? id.group(1) : "";
     } catch (JedisDataException e) {
       // The user may not run INFO. A missing key is still detected.

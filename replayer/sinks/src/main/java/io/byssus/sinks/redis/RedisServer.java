@@ -22,15 +22,17 @@ import redis.clients.jedis.DefaultJedisSocketFactory;
 import redis.clients.jedis.DefaultRedisCredentials;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.JedisClientConfig;
-import redis.clients.jedis.JedisCluster;
-import redis.clients.jedis.JedisPooled;
+import redis.clients.jedis.RedisClient;
+import redis.clients.jedis.RedisClusterClient;
 import redis.clients.jedis.SSLSocketWrapper;
 import redis.clients.jedis.exceptions.JedisConnectionException;
 import redis.clients.jedis.exceptions.JedisException;
 import redis.clients.jedis.exceptions.JedisRedirectionException;
+import redis.clients.jedis.providers.PooledConnectionProvider;
 import redis.clients.jedis.util.IOUtils;
 
 /** A Redis server, or for deletions a Redis Cluster. Connects on first use. Thread-safe. */
+@SuppressWarnings("deprecation") // SslOptions cannot take the SSLContext of TrustedCertificates.
 final class RedisServer implements CacheInvalidation.Cache {
   private static final Logger log = LoggerFactory.getLogger(RedisServer.class);
   private static final int TIMEOUT_MILLIS = 5_000;
@@ -38,11 +40,11 @@ final class RedisServer implements CacheInvalidation.Cache {
 
   private final HostAndPort address;
   private final JedisClientConfig config;
-  private final JedisPooled redis;
+  private final RedisClient redis;
   private final Set<HostAndPort> loggedNodes = ConcurrentHashMap.newKeySet();
 
   /** Set once the server has proved to be a node of a cluster. */
-  private volatile JedisCluster cluster;
+  private volatile RedisClusterClient cluster;
 
   /**
    * @param secrets returns the content of a file in the folder for secrets
@@ -51,6 +53,9 @@ final class RedisServer implements CacheInvalidation.Cache {
   RedisServer(RedisSpec spec, UnaryOperator<String> secrets, String sink) {
     DefaultJedisClientConfig.Builder builder =
         DefaultJedisClientConfig.builder()
+            // Proxies and restricted users may refuse HELLO, and scripts' replies are read as
+            // RESP2.
+            .serverDefaultProtocol()
             .connectionTimeoutMillis(TIMEOUT_MILLIS)
             .socketTimeoutMillis(TIMEOUT_MILLIS)
             .clientName("byssus-sink-" + sink);
@@ -76,7 +81,12 @@ final class RedisServer implements CacheInvalidation.Cache {
     }
     this.address = new HostAndPort(spec.address().host(), spec.address().port());
     this.config = builder.build();
-    this.redis = new JedisPooled(new ConnectionFactory(this::connect, config));
+    this.redis =
+        RedisClient.builder()
+            .clientConfig(config)
+            .connectionProvider(
+                new PooledConnectionProvider(new ConnectionFactory(this::connect, config)))
+            .build();
   }
 
   /** The read timeout does not end a blocked write, and Jedis hides the socket beneath TLS. */
@@ -122,7 +132,7 @@ final class RedisServer implements CacheInvalidation.Cache {
    *
    * @throws IllegalStateException if they fail; the message names the address
    */
-  <T> T call(Function<JedisPooled, T> commands) {
+  <T> T call(Function<RedisClient, T> commands) {
     try {
       return commands.apply(redis);
     } catch (JedisException e) {
@@ -168,7 +178,7 @@ final class RedisServer implements CacheInvalidation.Cache {
 
   private synchronized void connectToCluster() {
     if (cluster == null) {
-      cluster = new JedisCluster(Set.of(address), config);
+      cluster = RedisClusterClient.builder().nodes(Set.of(address)).clientConfig(config).build();
     }
   }
 

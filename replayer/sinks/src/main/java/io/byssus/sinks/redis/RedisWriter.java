@@ -70,7 +70,7 @@ record RedisWriter(
   public CompletableFuture<List<RefusedRow>> write(TablePartition from, RowChanges changes) {
     // In order, so that a deletion frees a name before the next row takes it.
     List<RowChange> rows =
-        changes.latest().stream().sorted(Comparator.comparing(RowChange::offset)).toList();
+        changes.latest().stream().sorted(Comparator.comparingLong(RowChange::offset)).toList();
     List<RefusedRow> refused = new ArrayList<>();
     for (int begin = 0; begin < rows.size(); begin += ROWS) {
       write(from, rows.subList(begin, Math.min(rows.size(), begin + ROWS)), refused);
@@ -158,6 +158,7 @@ record RedisWriter(
     } while (!old.isEmpty());
   }
 
+  @SuppressWarnings("deprecation") // Users' ACLs allow this command, but not its successor.
   private List<String> members(RowSet set, long maxVersion) {
     return redis.call(open -> open.zrangeByScore(set.key(), 0, (double) maxVersion, 0, ROWS));
   }

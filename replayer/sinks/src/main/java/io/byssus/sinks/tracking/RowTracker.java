@@ -357,14 +357,12 @@ public final class RowTracker {
   }
 
   private static Optional<RowKey> rowOf(TableRecord record) {
-    if (record instanceof TableRecord.Written written) {
-      return Optional.of(written.key());
-    } else if (record instanceof TableRecord.TooLarge tooLarge) {
-      return Optional.of(tooLarge.key());
-    } else if (record instanceof TableRecord.Deleted deleted) {
-      return Optional.of(deleted.key());
-    }
-    return Optional.empty();
+    return switch (record) {
+      case TableRecord.Written written -> Optional.of(written.key());
+      case TableRecord.TooLarge tooLarge -> Optional.of(tooLarge.key());
+      case TableRecord.Deleted deleted -> Optional.of(deleted.key());
+      case null, default -> Optional.empty();
+    };
   }
 
   private static byte[] storeKey(PendingControl control) {

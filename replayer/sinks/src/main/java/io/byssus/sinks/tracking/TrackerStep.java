@@ -63,6 +63,7 @@ public final class TrackerStep
   }
 
   /** The topology of a plan, with a store named {@link #STORE}. */
+  @SuppressWarnings("removal") // StreamPartitioner has no other abstract method yet.
   public static Topology topology(TrackerPlan plan, KeyValueBytesStoreSupplier store) {
     Serde<byte[]> bytes = Serdes.ByteArray();
     StreamPartitioner<byte[], Routed> partitioner =

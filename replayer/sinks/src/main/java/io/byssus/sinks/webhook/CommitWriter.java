@@ -89,7 +89,7 @@ final class CommitWriter implements AutoCloseable {
 
   private void send(ProducerRecord<byte[], byte[]> record) {
     // If the send fails, so does the commit.
-    var unused = producer.send(record);
+    var _ = producer.send(record);
   }
 
   @Override

@@ -103,7 +103,7 @@ final class TaskRunner implements AutoCloseable {
 
   private void start(Task task, Executor on) {
     // After close, the executor refuses the task, and the future is dropped with the queue.
-    var unused =
+    var _ =
         run(() -> perform(task), on)
             .whenComplete(
                 (outcome, failure) -> {

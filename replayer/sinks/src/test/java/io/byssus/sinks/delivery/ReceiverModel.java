@@ -146,7 +146,7 @@ final class ReceiverModel {
     await(5_000, this::arrived, "an invalid key blocks its partition");
     // The key changes as often as all others together, and then three times as often.
     for (int i = 0; i < 200; i++) {
-      IntStream.range(0, i < 100 ? 1 : 3).forEach(unused -> receiver.invalid.add(sender.change(0)));
+      IntStream.range(0, i < 100 ? 1 : 3).forEach(_ -> receiver.invalid.add(sender.change(0)));
       valid(nextKey++);
       sender.run(800);
     }

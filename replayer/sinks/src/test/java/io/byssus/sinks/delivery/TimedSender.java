@@ -33,7 +33,8 @@ final class TimedSender {
   private final List<List<Change>> output = List.of(new ArrayList<>(), new ArrayList<>());
   private final List<Cursor> cursors = new ArrayList<>();
   private final Set<ByteString> cache = new HashSet<>();
-  private final Queue<Request> running = new PriorityQueue<>(Comparator.comparing(Request::endMs));
+  private final Queue<Request> running =
+      new PriorityQueue<>(Comparator.comparingLong(Request::endMs));
   private long pausedUntilMs;
   private long activeMs;
 

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Jedis;
-import redis.clients.jedis.JedisPooled;
+import redis.clients.jedis.RedisClient;
 
 /** Who may write to one Redis: several clusters of the same name, and a changed login. */
 @Tag("slow")
@@ -43,12 +43,12 @@ class RedisOwnershipTest {
   private static final TablePartition PARTITION = new TablePartition(TABLE, 0, 1, false, false);
 
   private RedisProcess server;
-  private JedisPooled direct;
+  private RedisClient direct;
 
   @BeforeEach
   void start() throws Exception {
     server = RedisProcess.start(Program.REDIS.require(), anyPort -> List.of());
-    direct = new JedisPooled("127.0.0.1", server.port());
+    direct = RedisClient.create("127.0.0.1", server.port());
   }
 
   @AfterEach

@@ -32,9 +32,10 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import redis.clients.jedis.CommandArguments;
 import redis.clients.jedis.Jedis;
-import redis.clients.jedis.JedisPooled;
 import redis.clients.jedis.Protocol;
+import redis.clients.jedis.RedisClient;
 
 /** Several generations of a sink share one Redis server. Their topics are in memory. */
 @Tag("integration")
@@ -64,7 +65,7 @@ class RedisSwitchTest {
           + " +get +set +setnx +info";
 
   @AutoClose private static RedisProcess server;
-  @AutoClose private static JedisPooled direct;
+  @AutoClose private static RedisClient direct;
 
   private final List<Generation> generations = new ArrayList<>();
   private final Thread test = Thread.currentThread();
@@ -76,12 +77,14 @@ class RedisSwitchTest {
   @BeforeAll
   static void start() throws Exception {
     server = RedisProcess.start(Program.REDIS.require(), anyPort -> List.of());
-    direct = new JedisPooled("127.0.0.1", server.port());
+    direct = RedisClient.create("127.0.0.1", server.port());
     setUser("on >secret ~* " + RELEASED_COMMANDS + " +scan");
   }
 
   private static void setUser(String rules) {
-    direct.sendCommand(Protocol.Command.ACL, ("SETUSER sink " + rules).split(" ", -1));
+    direct.executeCommand(
+        new CommandArguments(Protocol.Command.ACL)
+            .addObjects(List.of(("SETUSER sink " + rules).split(" ", -1))));
   }
 
   @AfterEach

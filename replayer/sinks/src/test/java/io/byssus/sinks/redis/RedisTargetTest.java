@@ -53,9 +53,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
-import redis.clients.jedis.JedisCluster;
-import redis.clients.jedis.JedisPooled;
 import redis.clients.jedis.Protocol;
+import redis.clients.jedis.RedisClient;
+import redis.clients.jedis.RedisClusterClient;
 
 @Tag("integration")
 class RedisTargetTest implements SinkTargetContract {
@@ -64,7 +64,7 @@ class RedisTargetTest implements SinkTargetContract {
 
   private static int port;
   private static RedisProcess server;
-  private static JedisPooled direct;
+  private static RedisClient direct;
 
   private SinkTarget target;
 
@@ -72,7 +72,7 @@ class RedisTargetTest implements SinkTargetContract {
   static void start() throws Exception {
     server = RedisProcess.start(Program.REDIS.require(), anyPort -> List.of());
     port = server.port();
-    direct = new JedisPooled(new HostAndPort("127.0.0.1", port));
+    direct = RedisClient.create(new HostAndPort("127.0.0.1", port));
   }
 
   @AfterAll
@@ -230,7 +230,7 @@ class RedisTargetTest implements SinkTargetContract {
           .until(
               () -> Stream.of(first, second).allMatch(n -> n.clusterInfo().contains("state:ok")));
       List<RowChange> rows = IntStream.range(0, 20).mapToObj(id -> row(id, "a", id)).toList();
-      try (var cluster = new JedisCluster(new HostAndPort("127.0.0.1", one.port()));
+      try (var cluster = RedisClusterClient.create(new HostAndPort("127.0.0.1", one.port()));
           SinkTarget invalidation = target(one.port(), RedisSpec.Mode.INVALIDATE, 1);
           SinkTarget writing = target(one.port(), RedisSpec.Mode.WRITE, 1)) {
         IntStream.rangeClosed(0, 20).forEach(id -> cluster.set("orders:" + id, "old"));

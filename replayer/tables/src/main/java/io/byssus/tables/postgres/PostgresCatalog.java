@@ -113,6 +113,7 @@ final class PostgresCatalog extends SqlCatalog {
           .formatted(TABLE, LARGE_BYTES);
 
   /** The stored size of a value is known without reading the value. */
+  @SuppressWarnings("InlineFormatString")
   private static final String SAMPLE = "SELECT %s FROM (SELECT %s FROM %s LIMIT 1000) AS sample";
 
   private static final String SAMPLE_TIMEOUT = "SELECT set_config('statement_timeout', ?, false)";

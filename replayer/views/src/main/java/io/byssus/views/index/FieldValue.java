@@ -46,6 +46,7 @@ record FieldValue(JsonToken token, String text) {
    * @param path from an element to the field
    * @param limit the maximum number of elements to read
    */
+  @SuppressWarnings("ReferenceEquality")
   static List<Optional<FieldValue>> readEach(
       byte[] document, List<String> list, List<String> path, int limit) {
     try (JsonParser json = JSON.createParser(document)) {

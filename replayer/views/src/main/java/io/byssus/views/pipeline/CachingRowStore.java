@@ -92,6 +92,7 @@ public final class CachingRowStore implements RowStore {
   }
 
   /** Discards all entries, and caches nothing until {@link #enable}. */
+  @SuppressWarnings("ReferenceEquality")
   public synchronized void disable() {
     Object ended = term;
     term = null;

@@ -52,7 +52,7 @@ final class CapturedLoad {
         missing().stream().map(table -> new Probe.Table(table, ColumnUse.WHOLE_ROWS)).toList();
     // A producer would let the broker create the topic, with the broker's settings.
     if (!tables.isEmpty() && topics.describe(source.topics().probes()).isPresent()) {
-      var unused = producer.send(new Probe(probeId, tables, true).record(source.topics()));
+      var _ = producer.send(new Probe(probeId, tables, true).record(source.topics()));
     }
   }
 }

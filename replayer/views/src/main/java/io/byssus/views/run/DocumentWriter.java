@@ -155,7 +155,7 @@ final class DocumentWriter implements AutoCloseable {
       ConsumerGroupMetadata group) {
     producer.inTransaction(
         () -> {
-          var unused = producer.send(record);
+          var _ = producer.send(record);
           producer.sendOffsetsToTransaction(offsets, group);
         });
   }
@@ -166,7 +166,7 @@ final class DocumentWriter implements AutoCloseable {
     documents.forEach(
         (id, document) -> {
           // If a send fails, so does the commit.
-          var unused =
+          var _ =
               producer.send(
                   new ProducerRecord<>(
                       topic,

@@ -83,7 +83,7 @@ final class EpochInputs {
           .forEach(partition -> unread.add(partition.topic()));
     }
     for (ProducerRecord<byte[], byte[]> request : queue.requests(unread::contains)) {
-      var unused = producer.send(request);
+      var _ = producer.send(request);
     }
   }
 
@@ -92,7 +92,7 @@ final class EpochInputs {
     for (ProducerRecord<byte[], byte[]> request : queue.requests(topic -> true)) {
       // A producer would let the broker create the topic, with the broker's settings.
       if (existing.contains(request.topic())) {
-        var unused = producer.send(request);
+        var _ = producer.send(request);
       }
     }
   }

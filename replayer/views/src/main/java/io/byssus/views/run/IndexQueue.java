@@ -3,6 +3,7 @@ package io.byssus.views.run;
 import io.byssus.views.pipeline.RowIndexer.Changes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -88,6 +89,6 @@ final class IndexQueue {
       round.add(waiting.remove());
     }
     pace.begin();
-    return round;
+    return Collections.unmodifiableList(round);
   }
 }

@@ -7,6 +7,7 @@ import io.byssus.client.ScanPage;
 import io.byssus.client.StoredRecord;
 import io.byssus.views.pipeline.RowStore.Referring;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /** Reads references to many rows in one call. */
@@ -29,7 +30,7 @@ final class ReferenceScans {
     for (int i = 0; i < questions.size(); i++) {
       answers.add(rest(questions.get(i), pages.get(i)));
     }
-    return answers;
+    return Collections.unmodifiableList(answers);
   }
 
   /** A page ends early where it is large. */

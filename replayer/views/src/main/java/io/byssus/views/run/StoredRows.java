@@ -15,6 +15,7 @@ import io.byssus.views.pipeline.RowStore;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -81,7 +82,7 @@ final class StoredRows implements RowStore, AutoCloseable {
       record.ifPresent(
           found -> rows.put(keys.get(result.key()), StoredRow.of(found.version(), found.value())));
     }
-    return rows;
+    return Collections.unmodifiableMap(rows);
   }
 
   @Override

@@ -65,6 +65,7 @@ class PageFollowerTest {
     assertTrue(RandomRuns.of("PageFollowerTest", 50, 10_000).run(seed -> run(seed.random())) > 0);
   }
 
+  @SuppressWarnings("UndefinedEquals") // Each future is its own key.
   private static void run(RandomGenerator random) {
     var shop = new Shop();
     int[] customers = random.ints(80, 0, 10).toArray();

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class UsedColumnsTest {
+  @SuppressWarnings("InlineFormatString")
   private static final String VIEW =
       """
       {apiVersion: byssus/v1, kind: View, metadata: {name: v}, spec: {from: s, table: d.orders,

@@ -236,6 +236,7 @@ final class SourceJoinsTest {
           row.price - (row.flag ? 0.0 : row.id) | (price - CASE WHEN flag THEN 0.0 ELSE id END)::text
           int(row.flag) + 1                     | flag::int + 1
           """)
+  @SuppressWarnings("InlineFormatString")
   void expressionsEqualThoseOfPostgres(String expression, String sql) throws Exception {
     String query =
         """
