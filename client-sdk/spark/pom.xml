@@ -21,11 +21,28 @@
     <!-- Iceberg has a runtime for each minor version of Spark; the two are raised together. -->
     <spark.version>4.1.4</spark.version>
     <iceberg.version>1.12.0</iceberg.version>
+    <!-- Spark's own Hadoop, 3.4.2, does not run on Java 25. -->
+    <hadoop.version>3.4.3</hadoop.version>
     <test.heap>1g</test.heap>
     <!-- The options that spark-submit sets; ModuleOptionsTest compares them with Spark's list. -->
     <test.jvm.module>-Xms${test.heap} @src/test/jvm.options</test.jvm.module>
     <shaded>io.byssus.spark.shaded</shaded>
   </properties>
+
+  <dependencyManagement>
+    <dependencies>
+      <dependency>
+        <groupId>org.apache.hadoop</groupId>
+        <artifactId>hadoop-client-api</artifactId>
+        <version>${hadoop.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.hadoop</groupId>
+        <artifactId>hadoop-client-runtime</artifactId>
+        <version>${hadoop.version}</version>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
 
   <dependencies>
     <dependency>
