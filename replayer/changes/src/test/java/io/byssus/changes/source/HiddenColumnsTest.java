@@ -53,7 +53,7 @@ class HiddenColumnsTest {
   @ParameterizedTest
   @EnumSource
   void shadowTablesAreSkippedAndCopiesAreWithheld(Engine engine) throws Exception {
-    start(engine, "copied");
+    start(engine, "hidden_copy");
     execute(
         "CREATE TABLE _users_gho LIKE users",
         "ALTER TABLE _users_gho ADD city TEXT",

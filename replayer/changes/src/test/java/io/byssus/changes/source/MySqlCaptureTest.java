@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.mariadb.DatabaseServer;
+import io.byssus.tables.mysql.DatabaseConnection.Engine;
 import io.byssus.testkit.RandomRuns;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -48,17 +51,19 @@ class MySqlCaptureTest {
   }
 
   @Test
-  void aTransactionWithATaggedGtidIsCaptured() throws Exception {
-    mysql.execute("CREATE DATABASE tags", "CREATE TABLE tags.t(id INT PRIMARY KEY)");
-    try (var capture = Capture.of("mysql-tags", Capture.spec(mysql, "tags.t"))) {
+  void aTransactionWithATaggedGtidIsCaptured(@TempDir Path data) throws Exception {
+    try (DatabaseServer server =
+            Servers.start(Engine.MYSQL, data, 0, "--gtid-mode=ON", "--enforce-gtid-consistency");
+        var capture = Capture.of("mysql-tags", Capture.spec(server, "tags.t"))) {
+      server.execute("CREATE DATABASE tags", "CREATE TABLE tags.t(id INT PRIMARY KEY)");
       var table = new MirroredTable(capture, "tags", "t");
       table.awaitSnapshots(1);
-      mysql.execute(
+      server.execute(
           "SET gtid_next = 'AUTOMATIC:batch'",
           "INSERT INTO tags.t VALUES (1)",
           "SET gtid_next = 'AUTOMATIC'",
           "INSERT INTO tags.t VALUES (2)");
-      table.awaitEqual(mysql);
+      table.awaitEqual(server);
       assertEquals(List.of("{\"id\":1}", "{\"id\":2}"), table.inserts());
     }
   }

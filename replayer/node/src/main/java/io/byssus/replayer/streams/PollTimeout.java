@@ -1,6 +1,7 @@
 package io.byssus.replayer.streams;
 
 import java.time.Duration;
+import org.apache.kafka.streams.processor.internals.StreamThread;
 
 /**
  * Shortens the polls of a Kafka Streams thread while it has uncommitted input. The thread commits
@@ -21,6 +22,11 @@ final class PollTimeout {
 
   /** The timeout of a poll that Kafka Streams requests. */
   Duration of(Duration requested, long nowNanos) {
+    // A closing thread polls without a timeout until a rebalance ends, which needs a broker.
+    if (Thread.currentThread() instanceof StreamThread thread
+        && thread.state() == StreamThread.State.PENDING_SHUTDOWN) {
+      return SHORT;
+    }
     recent &= nowNanos - commitDueNanos <= 0;
     return recent && requested.compareTo(SHORT) > 0 ? SHORT : requested;
   }
