@@ -48,8 +48,10 @@ function secure() {
 }
 
 const login = CA_FILE ? secure() : grpc.credentials.createInsecure();
-const kv = new (load('byssus/kv/v1/kv.proto').kv.v1.KvService)(ENDPOINT, login);
-const admin = new (load('byssus/admin/v1/admin.proto').admin.v1.AdminService)(ENDPOINT, login);
+// Node.js refuses an IP address as the TLS server name. A node's certificate also names localhost.
+const options = CA_FILE ? { 'grpc.ssl_target_name_override': 'localhost' } : {};
+const kv = new (load('byssus/kv/v1/kv.proto').kv.v1.KvService)(ENDPOINT, login, options);
+const admin = new (load('byssus/admin/v1/admin.proto').admin.v1.AdminService)(ENDPOINT, login, options);
 
 const namespace = `node-${randomBytes(6).toString('hex')}`;
 

@@ -90,7 +90,7 @@ class HiddenColumnsTest {
                 .containsAll(List.of("harmless", "users")));
     await(Map.of("1", ADA + ",\"city\":\"Oslo\"}"), () -> mirror("users"));
     assertEquals(List.of("backup", "moved", "part"), withheld());
-    assertTrue(warnings().contains("such as copied._users_del"), warnings());
+    assertTrue(warnings().contains("such as hidden_copy._users_del"), warnings());
   }
 
   @ParameterizedTest
