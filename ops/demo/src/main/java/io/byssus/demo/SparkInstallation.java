@@ -33,7 +33,7 @@ public record SparkInstallation(Path modules) {
     }
   }
 
-  /** Returns the JVM options that {@code spark-submit} adds, read from Spark's own launcher. */
+  /** Returns the JVM options that {@code spark-submit} adds, and one that Java 25 needs. */
   public List<String> moduleOptions() throws IOException {
     List<URL> jars = new ArrayList<>();
     for (String jar : sparkJars().split(File.pathSeparator, -1)) {
@@ -41,7 +41,11 @@ public record SparkInstallation(Path modules) {
     }
     try (URLClassLoader spark = new URLClassLoader(jars.toArray(URL[]::new), null)) {
       Class<?> options = spark.loadClass("org.apache.spark.launcher.JavaModuleOptions");
-      return List.of((String[]) options.getMethod("defaultModuleOptionArray").invoke(null));
+      var own = (String[]) options.getMethod("defaultModuleOptionArray").invoke(null);
+      List<String> all = new ArrayList<>(List.of(own));
+      // Otherwise Netty avoids Unsafe on Java 25, and Iceberg's vectorised reader fails.
+      all.add("--sun-misc-unsafe-memory-access=allow");
+      return all;
     } catch (ReflectiveOperationException e) {
       throw new IOException("failed to read the JVM options from Spark's launcher", e);
     }

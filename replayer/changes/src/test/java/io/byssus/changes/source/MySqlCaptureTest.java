@@ -53,7 +53,12 @@ class MySqlCaptureTest {
   @Test
   void aTransactionWithATaggedGtidIsCaptured(@TempDir Path data) throws Exception {
     try (DatabaseServer server =
-            Servers.start(Engine.MYSQL, data.resolve("mysql"), 0, "--gtid-mode=ON", "--enforce-gtid-consistency");
+            Servers.start(
+                Engine.MYSQL,
+                data.resolve("mysql"),
+                0,
+                "--gtid-mode=ON",
+                "--enforce-gtid-consistency");
         var capture = Capture.of("mysql-tags", Capture.spec(server, "tags.t"))) {
       server.execute("CREATE DATABASE tags", "CREATE TABLE tags.t(id INT PRIMARY KEY)");
       var table = new MirroredTable(capture, "tags", "t");
