@@ -176,12 +176,16 @@ final class NodeLeaseTest {
     begin();
     await().atMost(LIMIT).until(() -> member.heartbeats.size() >= 1);
     var usual = member.onHeartbeat;
+    int before = member.registrations.size();
+    // A single refusal would be lost if its call timed out.
     member.onHeartbeat =
         request -> {
-          member.onHeartbeat = usual;
-          throw refusal(ErrorCode.NOT_FOUND_IN_CLUSTER);
+          if (member.registrations.size() == before) {
+            throw refusal(ErrorCode.NOT_FOUND_IN_CLUSTER);
+          }
+          return usual.apply(request);
         };
-    await().atMost(LIMIT).until(() -> member.registrations.size() == 2);
+    await().atMost(LIMIT).until(() -> member.registrations.size() > before);
     assertTrue(Await.until(LIMIT, Duration.ofMillis(10), lease::held));
   }
 
