@@ -199,7 +199,7 @@ final class Captures {
       throw new NotInstalledException(
           "set "
               + POSTGRES_CONNECTOR
-              + " to the jar of io.debezium:debezium-connector-postgres:3.5.0.Final to measure this"
+              + " to the jar of io.debezium:debezium-connector-postgres:3.8.0.Final to measure this"
               + " baseline");
     }
     // The connector needs the class loader of Debezium's shared classes, so it is not a plug-in.
