@@ -3,7 +3,6 @@ package io.byssus.controlplane.node;
 import io.byssus.controlplane.placement.PlacementPlanner;
 import io.byssus.controlplane.raft.HaltSwitch;
 import io.byssus.controlplane.raft.ReplicatedState;
-import io.byssus.controlplane.raft.VoteGate;
 import io.byssus.proto.admin.v1.NamespaceState;
 import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.proto.internal.v1.Node;
@@ -13,6 +12,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import java.util.Locale;
+import java.util.function.LongSupplier;
 
 /** What a member shows of itself and, from what it has applied, of the cluster. */
 final class ControlPlaneMetrics {
@@ -21,7 +21,7 @@ final class ControlPlaneMetrics {
   static void register(
       MeterRegistry registry,
       ReplicatedState state,
-      VoteGate votes,
+      LongSupplier storedTerm,
       HaltSwitch halt,
       WatchHub watches) {
     Meters metrics = new Meters(registry);
@@ -32,7 +32,7 @@ final class ControlPlaneMetrics {
     metrics.gauge(
         "byssus.control.term",
         "The Raft term that this member has stored on disk",
-        votes::storedTerm);
+        storedTerm::getAsLong);
     metrics.gauge(
         "byssus.control.revision",
         "The revision of the cluster map",

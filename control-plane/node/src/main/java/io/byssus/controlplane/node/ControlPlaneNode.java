@@ -38,7 +38,6 @@ import io.byssus.controlplane.raft.GuardedRaftServices;
 import io.byssus.controlplane.raft.HaltSwitch;
 import io.byssus.controlplane.raft.RaftGroup;
 import io.byssus.controlplane.raft.ReplicatedState;
-import io.byssus.controlplane.raft.VoteGate;
 import io.byssus.controlplane.replayers.DefinitionStoreService;
 import io.byssus.controlplane.replayers.OperationStoreService;
 import io.byssus.controlplane.replayers.ReplayerWork;
@@ -90,7 +89,7 @@ public final class ControlPlaneNode implements AutoCloseable {
   private final LongSupplier nanos = System::nanoTime;
   private final HaltSwitch halt = new HaltSwitch();
   private final ReplicatedState state = new ReplicatedState(halt, HISTORY_CHANGES);
-  private volatile VoteGate votes;
+  private volatile GuardedRaftServices raft;
   private volatile RaftGroup group;
 
   ControlPlaneNode(ControlPlaneConfig config, NodeRuntime node) {
@@ -119,10 +118,10 @@ public final class ControlPlaneNode implements AutoCloseable {
     DiskMeter space = node.measureDisk(config.data());
     node.warnIfUnprotected(config.raftListen());
     MemberHost members = new MemberHost(data, config, node.security().credentials(), state, halt);
-    votes = new VoteGate(RaftGroup.peer(members.view().self()));
+    raft = new GuardedRaftServices(node.security().credentials(), halt, disk);
     WatchHub watches =
         node.closeAtStop("watches", new WatchHub(state, this::followsALeader, nanos));
-    ControlPlaneMetrics.register(metrics, state, votes, halt, watches);
+    ControlPlaneMetrics.register(metrics, state, raft::storedTerm, halt, watches);
     group =
         node.closeAtStop(
             "Raft",
@@ -135,7 +134,7 @@ public final class ControlPlaneNode implements AutoCloseable {
                 data.resolve(GroupView.RAFT_FOLDER),
                 config.electionTimeout(),
                 state,
-                new GuardedRaftServices(votes, node.security().credentials(), halt, disk)));
+                raft));
     Leadership leadership =
         new Leadership(group, state, halt, config.lease(), clock, nanos, watches::furthest);
     node.closeAtStop("members", members).start(group, leadership, watches, clock);
@@ -304,8 +303,8 @@ public final class ControlPlaneNode implements AutoCloseable {
     return state;
   }
 
-  VoteGate votes() {
-    return votes;
+  long storedTerm() {
+    return raft.storedTerm();
   }
 
   HaltSwitch halted() {

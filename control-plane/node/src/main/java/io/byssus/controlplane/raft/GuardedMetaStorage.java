@@ -10,27 +10,26 @@ import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import java.util.function.BooleanSupplier;
 
 /**
- * Stores term and vote, or halts the member. JRaft ignores the storage's answer in three places; a
- * member whose vote is in memory alone would give a second one after a restart.
+ * Stores term and vote, or halts the member. JRaft only logs a failure to store a new term, and the
+ * member would continue in a term that it loses at a restart.
  *
  * <p>The node is put into its error state, in which it neither requests nor grants votes, and the
  * caller gets an exception. The {@link HaltFence} discards responses that were in flight.
  */
 final class GuardedMetaStorage implements RaftMetaStorage {
   private final RaftMetaStorage storage;
-  private final VoteGate gate;
   private final HaltSwitch halt;
   private NodeImpl node;
+  private volatile long storedTerm;
 
-  /**
-   * Guards a storage.
-   *
-   * @param gate is told what is on disk
-   */
-  GuardedMetaStorage(RaftMetaStorage storage, VoteGate gate, HaltSwitch halt) {
+  GuardedMetaStorage(RaftMetaStorage storage, HaltSwitch halt) {
     this.storage = storage;
-    this.gate = gate;
     this.halt = halt;
+  }
+
+  /** The term on disk. After a failed write, {@link #getTerm} can be higher. */
+  long storedTerm() {
+    return storedTerm;
   }
 
   @Override
@@ -39,7 +38,7 @@ final class GuardedMetaStorage implements RaftMetaStorage {
     if (!storage.init(options)) {
       return false;
     }
-    gate.stored(storage.getTerm(), storage.getVotedFor());
+    storedTerm = storage.getTerm();
     return true;
   }
 
@@ -63,7 +62,7 @@ final class GuardedMetaStorage implements RaftMetaStorage {
     Throwable cause = null;
     try {
       if (store.getAsBoolean()) {
-        gate.stored(storage.getTerm(), storage.getVotedFor());
+        storedTerm = storage.getTerm();
         return true;
       }
     } catch (RuntimeException | Error e) {

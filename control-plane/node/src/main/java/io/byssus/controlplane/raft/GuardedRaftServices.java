@@ -11,17 +11,16 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * What one member's JRaft node is built from: the usual parts, with guards. Also the way by which
- * {@link VoteGatedRpcFactory}, which the whole JVM shares, finds the gate of the member that it
- * makes a client for.
+ * The parts of one member's JRaft node, with guards. {@link RaftTransport}, which the whole JVM
+ * shares, also reads the member's credentials from here.
  */
 public final class GuardedRaftServices extends DefaultJRaftServiceFactory {
-  private final VoteGate gate;
   private final PeerCredentials credentials;
   private final HaltSwitch halt;
   private final UnaryOperator<RaftMetaStorage> disk;
   private final FollowerResponses responses = new FollowerResponses();
   private volatile GuardedLogStorage log;
+  private volatile GuardedMetaStorage meta;
 
   /**
    * Guards the parts.
@@ -30,18 +29,15 @@ public final class GuardedRaftServices extends DefaultJRaftServiceFactory {
    *     tests
    */
   public GuardedRaftServices(
-      VoteGate gate,
-      PeerCredentials credentials,
-      HaltSwitch halt,
-      UnaryOperator<RaftMetaStorage> disk) {
-    this.gate = gate;
+      PeerCredentials credentials, HaltSwitch halt, UnaryOperator<RaftMetaStorage> disk) {
     this.credentials = credentials;
     this.halt = halt;
     this.disk = disk;
   }
 
-  VoteGate gate() {
-    return gate;
+  /** The term on disk, or 0 before JRaft has opened its storage. */
+  public long storedTerm() {
+    return meta == null ? 0 : meta.storedTerm();
   }
 
   PeerCredentials credentials() {
@@ -78,6 +74,7 @@ public final class GuardedRaftServices extends DefaultJRaftServiceFactory {
   @Override
   public RaftMetaStorage createRaftMetaStorage(String uri, RaftOptions options) {
     RaftMetaStorage storage = super.createRaftMetaStorage(uri, options);
-    return new GuardedMetaStorage(disk.apply(storage), gate, halt);
+    meta = new GuardedMetaStorage(disk.apply(storage), halt);
+    return meta;
   }
 }

@@ -124,9 +124,7 @@ final class RaftClient implements RpcClient {
             new HostPort(to.getIp(), to.getPort()).toString(),
             credentials,
             settings ->
-                settings
-                    .directExecutor()
-                    .maxInboundMessageSize(VoteGatedRpcFactory.MAX_MESSAGE_BYTES));
+                settings.directExecutor().maxInboundMessageSize(RaftTransport.MAX_MESSAGE_BYTES));
     follow(to, channel);
     return channel;
   }

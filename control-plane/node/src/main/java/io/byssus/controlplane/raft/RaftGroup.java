@@ -110,7 +110,7 @@ public final class RaftGroup implements AutoCloseable {
       throws IOException {
     NodeOptions options = options(founders, directory, electionTimeout, state, services);
     ExecutorService rpcThreads = Threads.pool("raft-rpc", RPC_THREADS, RPC_QUEUE);
-    RpcServer server = VoteGatedRpcFactory.instance().server(listen, security, services.halt());
+    RpcServer server = RaftTransport.instance().server(listen, security, services.halt());
     RaftRpcServerFactory.addRaftRequestProcessors(server, rpcThreads, rpcThreads);
     var group = new RaftGroup(self, members, state, services, rpcThreads, directory, server);
     try {

@@ -92,7 +92,7 @@ final class MemberChangesTest {
     // Its configuration still makes it a founder.
     group.start(lost);
     assertRefused("first run 'byssus admin members remove cp-" + lost, () -> add(lost));
-    assertEquals(0, group.node(lost).votes().storedTerm());
+    assertEquals(0, group.node(lost).storedTerm());
 
     assertFalse(remove("cp-" + lost));
     awaitMembers(2);

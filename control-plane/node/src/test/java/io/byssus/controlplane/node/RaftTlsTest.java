@@ -14,7 +14,7 @@ import io.byssus.clustermap.PeerCredentials;
 import io.byssus.clustermap.tls.CertificateRole;
 import io.byssus.clustermap.tls.TlsFiles;
 import io.byssus.controlplane.raft.RaftGroup;
-import io.byssus.controlplane.raft.VoteGatedRpcFactory;
+import io.byssus.controlplane.raft.RaftTransport;
 import io.byssus.model.Formats;
 import io.byssus.proto.internal.v1.ControlPlaneServiceGrpc;
 import io.byssus.proto.internal.v1.RegisterNodeRequest;
@@ -121,7 +121,7 @@ final class RaftTlsTest {
   }
 
   private Status.Code ping(PeerCredentials credentials) throws InterruptedException {
-    RpcClient client = VoteGatedRpcFactory.instance().client(credentials);
+    RpcClient client = RaftTransport.instance().client(credentials);
     try {
       client.invokeSync(
           RaftGroup.peer(group.member(0).founder()).getEndpoint(),

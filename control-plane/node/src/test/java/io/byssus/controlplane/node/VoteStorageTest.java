@@ -96,7 +96,7 @@ final class VoteStorageTest {
   }
 
   private static long term(ControlPlaneNode node) {
-    return node.votes().storedTerm();
+    return node.storedTerm();
   }
 
   private static ControlPlaneNode startPatient(TestGroup group, int i) throws Exception {

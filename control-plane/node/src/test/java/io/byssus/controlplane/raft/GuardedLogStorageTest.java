@@ -69,10 +69,7 @@ final class GuardedLogStorageTest {
   private ConfigurationManager open() {
     var services =
         new GuardedRaftServices(
-            new VoteGate(SELF),
-            PeerCredentials.PLAINTEXT,
-            new HaltSwitch(),
-            UnaryOperator.identity());
+            PeerCredentials.PLAINTEXT, new HaltSwitch(), UnaryOperator.identity());
     LogStorageOptions options = new LogStorageOptions();
     options.setGroupId(RaftGroup.GROUP);
     options.setConfigurationManager(new ConfigurationManager());

@@ -47,7 +47,7 @@ final class HaltFenceTest {
   void aResponseThatWasInFlightAtTheHaltIsNotSent() throws Exception {
     ProtobufMsgFactory.load();
     var endpoint = new Endpoint("127.0.0.1", FreePorts.nextUntilExit());
-    var factory = VoteGatedRpcFactory.instance();
+    var factory = RaftTransport.instance();
     RpcServer server =
         factory.server(new HostPort(endpoint.getIp(), endpoint.getPort()), NodeSecurity.OFF, halt);
     server.registerProcessor(new Granting());

@@ -24,20 +24,19 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * JRaft's gRPC transport with three changes: clients hold requests for votes back (see {@link
- * VoteGate}), servers listen on the address they were given and no other, and both can use TLS.
- * JRaft finds it as a service of higher priority than its own; one object serves all members of the
- * JVM.
+ * JRaft's gRPC transport with two changes: servers listen only on their configured address, and
+ * clients and servers can use TLS. JRaft finds it as a service of higher priority than its own; one
+ * object serves all members of the JVM.
  */
 @SPI(name = "byssus", priority = 100)
-public final class VoteGatedRpcFactory extends GrpcRaftRpcFactory {
+public final class RaftTransport extends GrpcRaftRpcFactory {
   static final int MAX_MESSAGE_BYTES = 16 * 1024 * 1024;
 
   /** The parsers that the superclass keeps to itself. */
   private final Map<String, Message> parsers = new ConcurrentHashMap<>();
 
   /** For JRaft's service loader. */
-  public VoteGatedRpcFactory() {}
+  public RaftTransport() {}
 
   @Override
   public void registerProtobufSerializer(String className, Object... args) {
@@ -50,29 +49,26 @@ public final class VoteGatedRpcFactory extends GrpcRaftRpcFactory {
   public ConfigHelper<RpcClient> defaultJRaftClientConfigHelper(RpcOptions options) {
     return options instanceof NodeOptions node
             && node.getServiceFactory() instanceof GuardedRaftServices services
-        ? new GateOf(services)
+        ? new ForMember(services)
         : null;
   }
 
-  private record GateOf(GuardedRaftServices services) implements ConfigHelper<RpcClient> {
+  private record ForMember(GuardedRaftServices services) implements ConfigHelper<RpcClient> {
     @Override
     public void config(RpcClient client) {}
   }
 
   @Override
   public RpcClient createRpcClient(ConfigHelper<RpcClient> helper) {
-    if (helper instanceof GateOf gateOf) {
-      GuardedRaftServices services = gateOf.services();
-      return new VoteGatedRpcClient(
-          new RaftClient(services.credentials(), this::method, services.responses()),
-          services.gate());
+    if (helper instanceof ForMember(GuardedRaftServices services)) {
+      return new RaftClient(services.credentials(), this::method, services.responses());
     }
     return super.createRpcClient(helper);
   }
 
   /** The factory of this JVM. */
-  public static VoteGatedRpcFactory instance() {
-    return (VoteGatedRpcFactory) RpcFactoryHelper.rpcFactory();
+  public static RaftTransport instance() {
+    return (RaftTransport) RpcFactoryHelper.rpcFactory();
   }
 
   public RpcClient client(PeerCredentials credentials) {
