@@ -34,7 +34,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.streams.KafkaStreams;
+import org.apache.kafka.streams.processor.internals.DefaultKafkaClientSupplier;
 
 /**
  * This process' part of a generation. All generations of a definition run the same queue, as
@@ -110,7 +112,14 @@ public final class QueueRun implements GenerationRun, StreamsLoop.Application {
     } catch (AlreadyExistsException e) {
       // Another replayer was first, or an earlier start.
     }
-    return new KafkaStreams(EventApplier.topology(host.names().events(), host), streams);
+    var clients =
+        new DefaultKafkaClientSupplier() {
+          @Override
+          public Producer<byte[], byte[]> getProducer(Map<String, Object> config) {
+            return host.context().kafka().producer((String) config.get("client.id"), config);
+          }
+        };
+    return new KafkaStreams(EventApplier.topology(host.names().events(), host), streams, clients);
   }
 
   /**
