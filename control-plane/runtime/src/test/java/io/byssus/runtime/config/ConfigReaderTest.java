@@ -209,6 +209,15 @@ class ConfigReaderTest {
   }
 
   @Test
+  void aListOrAGroupAsTheNameOfASettingIsRejectedWithItsLine() {
+    assertProblems(
+        "node-id: one\n[a, b]: 1\n{c: d}: 2\n",
+        ConfigReaderTest::config,
+        "line 2: the name of a setting must be text",
+        "line 3: the name of a setting must be text");
+  }
+
+  @Test
   void aFileThatIsNotThereIsNamed() {
     var missing =
         assertThrows(

@@ -187,6 +187,12 @@ final class NodeLeaseTest {
         };
     await().atMost(LIMIT).until(() -> member.registrations.size() > before);
     assertTrue(Await.until(LIMIT, Duration.ofMillis(10), lease::held));
+
+    // A registration that times out is repeated, but a successful one is not.
+    int registrations = member.registrations.size();
+    int heartbeats = member.heartbeats.size();
+    await().atMost(LIMIT).until(() -> member.heartbeats.size() >= heartbeats + 2);
+    assertEquals(registrations, member.registrations.size());
   }
 
   @Test

@@ -41,7 +41,7 @@ final class TableDefinition {
   private static final int ADDRESS_LENGTH = 45;
 
   /** In the schema history, marks a table whose floats are written with their shortest digits. */
-  static final String SHORTEST_DIGITS = "byssus.shortest-digits";
+  private static final String SHORTEST_DIGITS = "byssus.shortest-digits";
 
   private final TableId id;
   private final List<ColumnEditor> columns = new ArrayList<>();

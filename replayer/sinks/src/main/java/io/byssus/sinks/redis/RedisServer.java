@@ -53,8 +53,7 @@ final class RedisServer implements CacheInvalidation.Cache {
   RedisServer(RedisSpec spec, UnaryOperator<String> secrets, String sink) {
     DefaultJedisClientConfig.Builder builder =
         DefaultJedisClientConfig.builder()
-            // Proxies and restricted users may refuse HELLO, and scripts' replies are read as
-            // RESP2.
+            // Proxies may refuse HELLO, and the replies of scripts are read as RESP2.
             .serverDefaultProtocol()
             .connectionTimeoutMillis(TIMEOUT_MILLIS)
             .socketTimeoutMillis(TIMEOUT_MILLIS)

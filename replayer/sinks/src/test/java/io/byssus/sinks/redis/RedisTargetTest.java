@@ -203,6 +203,14 @@ class RedisTargetTest implements SinkTargetContract {
   }
 
   @Test
+  void connectionsUseResp2() {
+    target.write(PARTITION, new RowChanges(List.of(row("a", 0)))).join();
+    try (Jedis admin = new Jedis("127.0.0.1", port)) {
+      assertTrue(admin.clientList().matches("(?s).*name=byssus-sink-cache [^\\n]* resp=2.*"));
+    }
+  }
+
+  @Test
   void connectionsToADemotedPrimaryAreClosed() throws Exception {
     try (RedisProcess demoted = RedisProcess.start(Program.REDIS.require(), anyPort -> List.of());
         Jedis admin = new Jedis("127.0.0.1", demoted.port());
