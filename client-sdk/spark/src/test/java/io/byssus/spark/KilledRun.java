@@ -14,6 +14,7 @@ final class KilledRun {
           "-Xmx768m",
           "-XX:+UseSerialGC",
           "-XX:TieredStopAtLevel=1",
+          "--sun-misc-unsafe-memory-access=allow",
           "-Dspark.master=local[2]",
           "-Dspark.ui.enabled=false",
           "-Dspark.driver.host=127.0.0.1",

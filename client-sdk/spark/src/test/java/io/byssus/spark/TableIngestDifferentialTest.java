@@ -335,7 +335,7 @@ final class TableIngestDifferentialTest {
     assertEquals(
         rows("t"),
         rows(
-            "(select columns(c -> c not like 'byssus%') from read_parquet(["
+            "(select columns(lambda c: c not like 'byssus%') from read_parquet(["
                 + files
                 + "], union_by_name = true))"));
   }
