@@ -66,15 +66,15 @@ public final class DiskMeter {
     return new Meters(registry, "disk", disk)
         .gauge(
             "byssus.disk.free.bytes",
-            "Free space of the disk",
+            "Free space on a monitored disk",
             () -> measured(source, DiskUsage::getFreeBytes))
         .gauge(
             "byssus.disk.size.bytes",
-            "Used plus free space of the disk",
+            "Used plus free space on a monitored disk",
             () -> measured(source, DiskUsage::getTotalBytes))
         .seconds(
             "byssus.disk.full.in",
-            "Time until the disk is full if usage grows as in the last ten minutes; NaN if over 30"
+            "Time until a disk is full if usage grows as in the last ten minutes; NaN if over 30"
                 + " days",
             () ->
                 measured(

@@ -136,8 +136,8 @@ public record StoreConfig(
         store
             .size("rate", DataSize.ofKib(1), DataSize.ofGib(64))
             .about(
-                "the bytes per second that this process may upload or verify; downloads of new"
-                    + " replicas are not limited")
+                "the bytes per second that this process may upload or verify; snapshot downloads"
+                    + " for new replicas are unlimited")
             .orElse(DEFAULT_RATE);
     if (StoreUrl.parse(url).orElse(null) instanceof StoreUrl.Directory) {
       String onlyS3 = "applies only to an s3:// URL, but url is a directory; remove this setting";

@@ -51,8 +51,8 @@ public record HttpConfig(
     int maxConnections =
         file.integer("http-max-connections", 1, 65_536)
             .about(
-                "the maximum number of HTTP connections; above it, the connection that has been"
-                    + " idle longest is closed")
+                "the maximum number of HTTP connections; above it, the dispatcher closes the"
+                    + " longest-idle connection")
             .orElse(MAX_CONNECTIONS);
     return listen.map(address -> new HttpConfig(address, hosts, origins, maxConnections));
   }

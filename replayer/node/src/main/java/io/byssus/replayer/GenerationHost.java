@@ -76,7 +76,7 @@ final class GenerationHost implements AutoCloseable {
     generations(
         "frozen", h -> h.known.stream().filter(g -> g.frozen() && !g.removing()).count(), metrics);
     Gauge.builder("byssus.replayer.parts.failed", this, GenerationHost::failedParts)
-        .description("Components of definitions that failed to start on this replayer")
+        .description("Parts of definitions that report an error on this replayer")
         .register(metrics);
   }
 

@@ -94,7 +94,7 @@ public record ControlPlaneConfig(
         file.string("force-new-group")
             .about(
                 "the id of the member that continues alone after a majority of members is lost; the"
-                    + " setting takes effect once, and on other members it means 'join: true'")
+                    + " setting takes effect once; other members treat it as 'join: true'")
             .optional();
     boolean join =
         file.flag("join")

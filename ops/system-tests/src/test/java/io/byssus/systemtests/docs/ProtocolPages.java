@@ -46,9 +46,9 @@ final class ProtocolPages {
             "RPCs",
             "Every dispatcher serves these gRPC services. The `.proto` files, in `proto` of the"
                 + " distribution and `proto/src/main/protobuf` of the sources, describe each field."
-                + " The [permission](../operations/access.md#roles) applies if security is"
-                + " enforced. A permission without a resource applies to the definitions that the"
-                + " call affects or returns.");
+                + " If security is enforced, each call needs its listed"
+                + " [permission](../operations/access.md#roles). A permission without a resource"
+                + " applies to the definitions that the call affects or returns.");
     for (Path file : publicFiles(root.resolve(SOURCES))) {
       String source = Files.readString(file);
       String name = PACKAGE.matcher(source).results().findFirst().orElseThrow().group(1);
@@ -97,10 +97,9 @@ final class ProtocolPages {
     Page page =
         new Page(
             "Status of definitions",
-            "`byssus describe`, the console and `GetDefinition` show the parts of each generation."
-                + " A part has a role, a state and, if there is something to explain, a reason."
-                + " These codes never change, so programs should read them instead of names and"
-                + " messages.");
+            "`byssus describe`, the console and `GetDefinition` show each generation's components,"
+                + " called parts. A part has a role, a state and optionally a reason. These codes"
+                + " never change, so programs should read them instead of names and messages.");
     String source =
         Files.readString(root.resolve(SOURCES).resolve("definitions/v1/definitions.proto"));
     for (EnumDescriptor type : PartStatus.getDescriptor().getEnumTypes()) {

@@ -74,9 +74,9 @@ final class SettingsPages {
             "A definition has `apiVersion: byssus/v1`, a `kind`, `metadata.name` and a `spec` with"
                 + " the settings below. Most kinds also accept"
                 + " [`alerts`](../operations/teams.md#alerts-of-a-definition) and"
-                + " [`placement`](../operations/replayers.md). `byssus schema` prints them as a"
-                + " JSON Schema for editors. A required setting of an optional block is required"
-                + " only if the block is present."));
+                + " [`placement`](../operations/replayers.md). `byssus schema` prints all settings"
+                + " as a JSON Schema for editors. A required setting of an optional block is"
+                + " required only if the block is present."));
   }
 
   private void add(String title, Object schema) {

@@ -326,7 +326,9 @@ public record AggregateSpec(
 
     private static Duration keepFor(Section spec, Duration fallback) {
       return spec.duration("keepFor", Duration.ZERO, MAX_DURATION)
-          .about("the maximum age of a training set's labels; over a table, the default is 0s")
+          .about(
+              "the maximum age of a training set's labels; for aggregates over a table, the default"
+                  + " is 0s")
           .orElse(fallback);
     }
 

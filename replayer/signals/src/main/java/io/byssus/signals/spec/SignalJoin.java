@@ -37,8 +37,7 @@ public record SignalJoin(
             Expressions.read(
                 r,
                 "to",
-                "the join key of the signal's own events; events match if this key equals their"
-                    + " 'by' key",
+                "the join key of the signal's own events, which is matched against 'by'",
                 "event.user"),
             r.duration("within", Duration.ZERO, LONGEST)
                 .about(

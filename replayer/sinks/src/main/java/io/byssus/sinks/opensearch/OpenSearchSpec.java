@@ -89,8 +89,8 @@ public record OpenSearchSpec(
         NameTemplate.read(
             r,
             "index",
-            "the name under which each table is searched (an OpenSearch index alias); by"
-                + " default the sink's name followed by -{table}"),
+            "the OpenSearch index alias under which each table is searched; by default the sink's"
+                + " name followed by -{table}"),
         r.duration("rememberDeletes", Duration.ofHours(1), Duration.ofDays(365))
             .about(
                 "how long OpenSearch remembers that a document was deleted (index.gc_deletes); by"

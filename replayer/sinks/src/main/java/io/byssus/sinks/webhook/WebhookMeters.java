@@ -36,7 +36,7 @@ final class WebhookMeters implements AutoCloseable {
         .counter("byssus.webhook.failures", "Requests that failed or were rejected", failed::sum)
         .gauge(
             "byssus.webhook.failing.keys",
-            "Keys whose request is being retried",
+            "Row keys whose webhook request is being retried",
             () -> (double) status.get().failingKeys())
         .gauge(
             "byssus.webhook.outage",

@@ -100,8 +100,8 @@ public record WebhookSpec(
                 .orElse(false),
             r.flag("store")
                 .about(
-                    "sends every row, and stores the responses as the table Sink/NAME and in the"
-                        + " namespace NAME")
+                    "sends every row, and stores the receiver's responses as the table Sink/NAME"
+                        + " and in the namespace NAME")
                 .orElse(false));
     if (webhook.replay() && webhook.store()) {
       r.problem("replay", "is not allowed with 'store', which already sends every row");

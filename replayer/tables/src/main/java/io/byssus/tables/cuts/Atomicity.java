@@ -20,7 +20,7 @@ public enum Atomicity {
         .about(
             "with 'transaction', results show only whole transactions of a SQL database. New"
                 + " definitions default to 'transaction' if their inputs allow it. Rebuilds keep"
-                + " the mode")
+                + " the atomicity")
         .optional();
   }
 
