@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
     name = "protos",
     description = {
       "Writes the .proto files of the public API, from which you can generate clients.",
-      "It needs no cluster, and replaces files of the same names."
+      "Needs no cluster. Overwrites files of the same names."
     },
     footer = {"", "Examples:", "  byssus protos protos"})
 final class ProtosCommand extends Subcommand {

@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
           + " that no acknowledged write is lost and reads continue. It then restarts the server"
           + " and compares all replicas.",
       "",
-      "It needs about 2 GB of memory and takes less than 2 minutes on two free"
+      "The demo needs about 2 GB of memory and takes less than 2 minutes on two free"
           + " cores; it does not time out on a slow machine. It removes all its files"
           + " afterwards. Exit code 0 if every check passed; otherwise 1, with the"
           + " reason.",
@@ -46,10 +46,9 @@ import picocli.CommandLine.Parameters;
           + " with SQL, and compares every document with the result of an SQL query.",
       "",
       "With 'planners': computes a user segment from searches in Kafka and bookings in MariaDB,"
-          + " joins it to each customer's document, and sends each entry and exit to a webhook. It"
-          + " kills a replayer, rebuilds and rolls back, and checks all results.",
+          + " joins it to each customer's document, and sends each membership change to a webhook. It kills a replayer, rebuilds and rolls back the segment, and checks all results.",
       "",
-      "With 'backup': overwrites the cities until the log has been trimmed, and restores a"
+      "With 'backup': overwrites city records until the log has been trimmed, and restores a"
           + " namespace as it was before a mistake. It then destroys Kafka and every data"
           + " directory, restores the cluster from a backup, and compares every record.",
       "",

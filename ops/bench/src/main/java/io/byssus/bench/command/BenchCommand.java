@@ -69,7 +69,7 @@ import picocli.CommandLine.Option;
           + " memory.",
       "",
       "--case definitions selects the definitions-* cases, which run only if selected. They measure"
-          + " the CPU and threads of up to 1,000 idle definitions, their wake-up latency, and"
+          + " the CPU use, threads and wake-up latency of up to 1,000 idle definitions, and"
           + " threads per replayer with six versus two replayers. They also measure how a hot key,"
           + " costly expression, rebuild or blocking plug-in delays a small signal. They need Linux"
           + " and MariaDB. A lower --records reduces the number of definitions proportionally.",
@@ -133,7 +133,7 @@ final class BenchCommand extends Subcommand {
   @Option(
       names = "--quick",
       description =
-          "Run the same cases in four minutes, with fewer and shorter rounds. This is"
+          "Run the cases in four minutes, with fewer and shorter rounds. This is"
               + " too short for JIT warm-up on two cores, so Byssus and its Java baselines"
               + " appear slower than they are.")
   private boolean quick;

@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
     name = "delete",
     description = {
       "Deletes a role.",
-      "Its members lose its permissions within seconds, also on open streams."
+      "Members lose the role's permissions within seconds, even on open streams."
     })
 final class AccessDeleteCommand extends ClientCommand {
 

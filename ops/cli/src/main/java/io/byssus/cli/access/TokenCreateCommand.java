@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
       "The cluster stores only a hash, so the token cannot be shown again. Standard output contains"
           + " only the token. Earlier tokens of the same name stay valid until they expire or are"
           + " revoked.",
-      "The given permissions replace those of the role token-NAME, and apply to all tokens named"
+      "Permissions given as options replace those of the role token-NAME, and apply to all tokens named"
           + " NAME."
     },
     footer = {

@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
     name = "revoke",
     description = {
       "Revokes all API tokens named NAME, or one with --id.",
-      "They stop working within seconds, also on open streams. Roles keep the member token:NAME,"
+      "They stop working within seconds, even on open streams. Roles keep the member token:NAME,"
           + " so a new token of that name has the same permissions."
     })
 final class TokenRevokeCommand extends ClientCommand {

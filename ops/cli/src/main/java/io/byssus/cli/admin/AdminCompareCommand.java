@@ -9,7 +9,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "compare",
     description = {
-      "Compares the replicas of every shard, in both pools, at the same log position.",
+      "Compares the replicas of every shard, across server pools, at the same log position.",
       "Each replica hashes all its data in the background. Exits with code 8 if replicas differ,"
           + " and otherwise with code 1 if a replica could not be compared. Ctrl-C stops waiting"
           + " but does not cancel the comparison."

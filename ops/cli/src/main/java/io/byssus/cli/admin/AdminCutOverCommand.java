@@ -25,8 +25,7 @@ final class AdminCutOverCommand extends ClientCommand {
   @Option(
       names = "--force",
       description =
-          "Require only one log-following replica per shard. That replica may lag, or differ from"
-              + " others if no majority agrees.")
+          "Require only one replica per shard to be replaying the log. That replica may lag, but must not differ from a majority of replicas.")
   private boolean force;
 
   @Override

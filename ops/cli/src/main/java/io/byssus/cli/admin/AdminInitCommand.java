@@ -32,8 +32,7 @@ import picocli.CommandLine.Option;
           + " endpoint may be a dispatcher or a control-plane member.",
       "With --from-backup, the new cluster gets the records, namespaces and definitions of a"
           + " backup, and a new id. The backup is copied into this cluster's object store."
-          + " Ctrl-C does not stop the restore; repeat the command to follow it, or to resume it"
-          + " after a failure."
+          + " Ctrl-C does not stop the restore; repeat the command to watch progress, or to resume after a failure."
     },
     footer = {
       "",
@@ -104,8 +103,7 @@ final class AdminInitCommand extends Subcommand {
       paramLabel = "URL",
       converter = StoreUrlText.class,
       description =
-          "Restore this backup, as listed by 'byssus backup list --store URL'. The URL of a store"
-              + " with one cluster selects its newest backup. The log after that backup is then"
+          "Restore this backup, as listed by 'byssus backup list --store URL'. If a store holds one cluster, the store's URL selects the newest backup. The log after that backup is then"
               + " replayed, if Kafka still has it. Append +log to a backup's URL to replay the log"
               + " after that backup. The control plane reads the backup with the endpoint and"
               + " credentials of its own store.")

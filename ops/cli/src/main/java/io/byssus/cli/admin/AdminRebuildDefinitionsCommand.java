@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
           + " new one has caught up. Change sources read their tables again, and merge queues start"
           + " empty.",
       "In a restored cluster, a sink, connector or merge queue that could change the original"
-          + " cluster's data waits for 'admin take-over'. The command then ends with exit code 6."
+          + " cluster's data waits for 'admin take-over'. Exit code 6 in that case."
     },
     footer = {
       "",
@@ -71,9 +71,7 @@ final class AdminRebuildDefinitionsCommand extends ClientCommand {
   @Option(
       names = "--drill",
       description =
-          "Write to nothing outside the cluster. These stay frozen, as do their readers:"
-              + " connectors, merge queues, PostgreSQL sources, and Redis, Memcached and OpenSearch"
-              + " sinks. Exit code 6 if you name one of them.")
+          "Write nothing outside the cluster. Connectors, merge queues, PostgreSQL sources, and Redis, Memcached and OpenSearch sinks stay frozen, as do their dependents. Exit code 6 if you name one of them.")
   private boolean drill;
 
   @Override

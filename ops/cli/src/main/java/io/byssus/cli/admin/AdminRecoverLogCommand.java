@@ -13,9 +13,9 @@ import picocli.CommandLine.TypeConversionException;
     name = "recover-log",
     description = {
       "Replaces a log that is lost, or has lost records, with a new one.",
-      "It needs an object store. Each shard continues from its most advanced replica, or else from"
+      "Requires an object store. Each shard continues from its most advanced replica, or else from"
           + " its newest snapshot. Writes fail until the new log is ready. Afterwards session"
-          + " tokens are invalid, and definitions are frozen until 'byssus admin"
+          + " tokens are invalid, and definitions are frozen (not updated) until 'byssus admin"
           + " rebuild-definitions'. Ctrl-C stops waiting but does not cancel the recovery."
     },
     footer = {
@@ -33,14 +33,14 @@ final class AdminRecoverLogCommand extends ClusterOperationCommand {
       description =
           "Which writes to keep if the log lost records and then received new writes. 'replica'"
               + " discards the new writes; 'log' discards the lost ones. Default: fail, and print"
-              + " both counts")
+              + " how many writes each would discard")
   private RecoveryPreference prefer = RecoveryPreference.NONE;
 
   @Option(
       names = "--log-is-gone",
       description =
           "Confirm that the old log accepts no writes. Required if the cluster now uses another"
-              + " Kafka cluster, in which case the old log cannot be sealed.")
+              + " Kafka cluster, because Byssus then cannot block writes to the old log.")
   private boolean logIsGone;
 
   @Override

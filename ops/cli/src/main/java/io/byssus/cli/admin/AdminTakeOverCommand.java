@@ -9,8 +9,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "take-over",
     description = {
-      "Makes a restored or fenced cluster the owner of the original's backups and outside objects.",
-      "Stop the original cluster for good first. The command watches the store for 30 seconds, and"
+      "Makes this cluster the owner of the original cluster's backups and external resources.",
+      "Run it on a restored or fenced (locked-out) copy. Stop the original permanently first. The command watches the object store for 30 seconds, and"
           + " fails if the original is running. If the original starts again, it is fenced. Do not"
           + " use this command in a recovery drill."
     },
@@ -25,7 +25,7 @@ final class AdminTakeOverCommand extends ClusterOperationCommand {
   @Option(
       names = "--original-is-gone",
       description =
-          "Confirm that the original is stopped for good. Required if the original's cluster format"
+          "Confirm that the original is stopped permanently. Required if the original's cluster format"
               + " is below 4 or its object store is unavailable, which prevents the automatic"
               + " check.")
   private boolean originalIsGone;

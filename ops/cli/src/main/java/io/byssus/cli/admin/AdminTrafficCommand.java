@@ -69,7 +69,7 @@ final class AdminTrafficCommand extends ClientCommand {
         names = "--hot-keys",
         paramLabel = "NAME",
         description =
-            "List up to 10 most requested partition keys of this namespace, from a sample.")
+            "List this namespace's most requested partition keys (up to 10), from sampled requests.")
     private String hotKeys;
   }
 

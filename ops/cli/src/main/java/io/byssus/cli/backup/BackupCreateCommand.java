@@ -26,7 +26,7 @@ final class BackupCreateCommand extends ClusterOperationCommand {
       converter = DurationConverter.class,
       description =
           "How long the backup is kept, as in 12h or 90d. Default: the control plane's"
-              + " backup-keep")
+              + " backup-keep setting")
   private Duration keep;
 
   @Override

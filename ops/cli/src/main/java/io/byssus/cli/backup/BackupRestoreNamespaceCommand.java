@@ -30,7 +30,7 @@ final class BackupRestoreNamespaceCommand extends ClusterOperationCommand {
   @Parameters(
       index = "0",
       paramLabel = "NAME",
-      description = "The name that the namespace had at that time. It may have been deleted since.")
+      description = "The namespace's name at the restore point. The namespace may have been deleted since.")
   private String namespace;
 
   @Option(
@@ -39,7 +39,7 @@ final class BackupRestoreNamespaceCommand extends ClusterOperationCommand {
       converter = PastInstantText.class,
       description =
           "Restore the state at this time, as in 2026-11-22T10:00:00Z, or this long ago, as in 10m."
-              + " It must be within the control plane's log-history.")
+              + " The time must be within the control plane's log-history period.")
   private Instant at;
 
   @Option(
@@ -47,7 +47,7 @@ final class BackupRestoreNamespaceCommand extends ClusterOperationCommand {
       paramLabel = "NUMBER",
       converter = BackupName.Text.class,
       description =
-          "Restore the state in this backup. For a backup of the original cluster, give its URL.")
+          "Restore the state in this backup. In a restored cluster, identify the original cluster's backups by URL.")
   private BackupName backup;
 
   @Option(

@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
     name = "verify",
     description = {
       "Checks that every object of a backup is in the store and has the right size.",
-      "Exits with code 1, and names the objects, if any is missing or damaged. The control plane"
+      "If objects are missing or damaged, lists them and exits with code 1. The control plane"
           + " runs the check; with --store, this command runs it."
     },
     footer = {

@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
     name = "certs",
     description = {
       "Creates and renews the TLS certificates of nodes and users.",
-      "These commands only change files. Running processes and clients reload their folders within"
+      "These commands only change files. Running processes and clients reload changed certificates within"
           + " seconds."
     },
     footer = {

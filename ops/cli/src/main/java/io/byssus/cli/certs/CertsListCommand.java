@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** {@code byssus certs list}. */
-@Command(name = "list", description = "Lists the certificates in the directory.")
+@Command(name = "list", description = "Lists the certificates in the --out directory.")
 final class CertsListCommand extends Subcommand {
 
   @Mixin private TreeOption directory;

@@ -18,12 +18,12 @@ import picocli.CommandLine.Parameters;
     name = "renew",
     description = {
       "Replaces certificates and their keys, and keeps their names and hosts.",
-      "The earlier certificates stay valid until they expire, unless the 'denied' files list their"
+      "The earlier certificates stay valid until they expire, unless each node's 'denied' file lists their"
           + " serial numbers."
     })
 final class CertsRenewCommand extends Subcommand {
 
-  @Parameters(paramLabel = "NAME", description = "The folders to renew. Default: all")
+  @Parameters(paramLabel = "NAME", description = "The certificate folders to renew. Default: all")
   private List<String> names = new ArrayList<>();
 
   @Mixin private TreeOption directory;

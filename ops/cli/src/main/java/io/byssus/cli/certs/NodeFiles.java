@@ -38,15 +38,14 @@ final class NodeFiles {
       names = "--host",
       paramLabel = "HOST",
       split = ",",
-      description = "Further DNS names or IP addresses of dispatchers, such as a load balancer's.")
+      description = "Additional DNS names or IP addresses of dispatchers, such as a load balancer's.")
   private List<String> dispatcherHosts = new ArrayList<>();
 
   @Option(
       names = "--helm-release",
       paramLabel = "NAMESPACE/RELEASE",
       description =
-          "Instead of configuration files: issue one certificate for each role of this release of"
-              + " the Helm chart, shared by the role's pods.")
+          "Issue one certificate per role of this Helm release, without configuration files. A role's pods share its certificate.")
   private String helmRelease;
 
   record Node(CertificateRole role, String id, List<String> hosts) {}

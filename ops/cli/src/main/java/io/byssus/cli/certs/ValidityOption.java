@@ -16,7 +16,7 @@ final class ValidityOption {
       converter = DurationConverter.class,
       description =
           "The validity of new certificates, as in 12h or 90d. Default: 365d; a renewed certificate"
-              + " keeps the length of its validity")
+              + " keeps its previous lifetime")
   private Optional<Duration> validity = Optional.empty();
 
   Duration get() {

@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "dead-letters",
     description = {
-      "Lists, opens and replays the inputs that a definition could not process.",
+      "Lists, prints and replays the inputs that a definition could not process.",
       "With --replay, a sink writes the current state of the listed rows. Any other definition is"
           + " rebuilt with its dependent definitions, and keeps serving reads. Inputs that fail"
           + " again are listed again."

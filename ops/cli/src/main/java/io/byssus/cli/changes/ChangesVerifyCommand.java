@@ -40,7 +40,7 @@ final class ChangesVerifyCommand extends ClientCommand {
   @Option(
       names = "--repair",
       description =
-          "For each row that differs, read the row from the database again. This repairs every copy"
+          "Reread each differing row from the database. This repairs every copy"
               + " of the row.")
   private boolean repair;
 

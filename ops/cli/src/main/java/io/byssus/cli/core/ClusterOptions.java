@@ -43,7 +43,7 @@ public abstract class ClusterOptions {
       names = "--context",
       paramLabel = "NAME",
       description =
-          "The addresses and credentials to use. Default: $BYSSUS_CONTEXT, else the current"
+          "The context (saved addresses and credentials) to use. Default: $BYSSUS_CONTEXT, else the current"
               + " context")
   private String contextName;
 

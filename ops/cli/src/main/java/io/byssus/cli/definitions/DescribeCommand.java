@@ -40,8 +40,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "describe",
     description = {
-      "Shows a definition's inputs, readers, placement, progress and problems.",
-      "A generation is one build of the definition's results. A PART is one task of a generation,"
+      "Shows a definition's inputs, dependents, placement, progress and problems.",
+      "A generation is one build of the definition's results. In the output, PART is one task of a generation,"
           + " such as the work for one table; RECORDS and LAG count the records that the task has"
           + " processed and has yet to process. NAMESPACE is the name that clients read; HELD IN is"
           + " the namespace that stores the records.",
@@ -61,8 +61,7 @@ public final class DescribeCommand extends ClientCommand {
   @Option(
       names = "--compare",
       description =
-          "Also compare all records of the serving generation (the current build of the"
-              + " definition's results) with those of the generation it replaced.")
+          "Also compare all records of the serving generation (the one that clients read) with those of the generation it replaced.")
   private boolean compare;
 
   @Override

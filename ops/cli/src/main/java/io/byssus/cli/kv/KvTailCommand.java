@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
     name = "tail",
     description = {
       "Prints the changes of a namespace as they happen, until Ctrl-C.",
-      "The namespace must have a change retention. If the connection to the dispatcher breaks,"
+      "The namespace must have --change-retention set. If the connection to the dispatcher breaks,"
           + " changes made during the outage are skipped."
     },
     footer = {

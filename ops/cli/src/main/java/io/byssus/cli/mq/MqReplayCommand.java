@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Prints the history of a merge queue: each event, and the state after it.",
       "The queue's state is recomputed from the events and compared byte for byte with the state of"
-          + " the running queue; exit code 8 if they differ. With --file it needs no cluster."
+          + " the running queue; exit code 8 if they differ. With --file, no cluster is needed."
     },
     footer = {
       "",

@@ -24,7 +24,6 @@ import picocli.CommandLine.Parameters;
           + " it.",
       "A candidate is the commit that would land: a change applied on top of the changes ahead of"
           + " it. Candidates are pushed to the branches byssus/QUEUE/NAME of the repository."
-          + " Identify a candidate by its commit id."
     },
     footer = {
       "",
@@ -36,7 +35,7 @@ final class MqReportCommand extends ClientCommand {
   @Parameters(index = "0", paramLabel = "QUEUE", description = "The name of the MergeQueue.")
   private String queue;
 
-  @Parameters(index = "1", paramLabel = "COMMIT", description = "The full id of the candidate.")
+  @Parameters(index = "1", paramLabel = "COMMIT", description = "The candidate's full commit id.")
   private String commit;
 
   @Parameters(index = "2", paramLabel = "CHECK", description = "The name of the check.")

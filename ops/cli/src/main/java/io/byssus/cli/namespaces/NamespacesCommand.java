@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "namespaces",
     description = {
-      "Creates, changes, deletes, lists and describes namespaces: the tables of the store."
+      "Creates, changes, deletes, lists and describes namespaces (key-value tables)."
     },
     footer = {
       "",

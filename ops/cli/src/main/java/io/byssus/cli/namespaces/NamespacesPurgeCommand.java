@@ -22,9 +22,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "purge",
     description = {
-      "Removes deleted namespaces, previous tables and kept generations now.",
+      "Immediately removes deleted namespaces, and tables and generations kept for rollback.",
       "You can then no longer undelete them or roll back to them.",
-      "Their disk space is freed at once, also on servers that have halted on a full disk. Exit"
+      "Their disk space is freed at once, even on servers that have halted on a full disk. Exit"
           + " code 3 if NAME has nothing to purge."
     },
     footer = {

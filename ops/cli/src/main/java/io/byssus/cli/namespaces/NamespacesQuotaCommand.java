@@ -54,8 +54,7 @@ final class NamespacesQuotaCommand extends ClientCommand {
       names = "--units",
       paramLabel = "NUMBER",
       description =
-          "The throughput limit, in units per second across all clients; 0: no limit. One unit is 4"
-              + " KiB read or 1 KiB written.")
+          "The throughput limit, in units per second across all clients; 0: no limit.")
   private Long units;
 
   @Option(

@@ -43,7 +43,7 @@ import picocli.CommandLine.Option;
           + " passwords and other secrets that definitions refer to (in secrets/), and third-party"
           + " connectors (in plugins/).",
       "The cluster takes backups into an object store, by default store/ in the data directory, and"
-          + " trims its log. To survive the loss of that disk, use --store."
+          + " trims its log. For backups that survive a disk failure, use --store."
     },
     footer = {
       "",
@@ -114,7 +114,7 @@ public final class LocalCommand extends Subcommand {
       description =
           "Require TLS and permissions. Creates certificates in tls/ in the data directory, and a"
               + " context 'local' with the admin certificate. Stays in effect until tls/ is"
-              + " deleted. The embedded Kafka broker stays open on loopback.")
+              + " deleted. The embedded Kafka broker stays unsecured on loopback.")
   private boolean secure;
 
   @Option(

@@ -23,8 +23,7 @@ import picocli.CommandLine.Parameters;
     name = "members",
     description = {
       "Lists the members of a segment, or checks whether a user is a member.",
-      "With USER, prints 'member' (exit code 0), or 'no member' (exit code 3) if the user is not in"
-          + " the segment."
+      "With USER, prints 'member' (exit code 0) or 'no member' (exit code 3)."
     },
     footer = {
       "",

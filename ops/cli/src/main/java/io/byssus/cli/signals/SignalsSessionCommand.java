@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
     name = "session",
     description = {
       "Prints the latest session of a user as JSON. The session may still be open.",
-      "If the Session has windows, prints the current window that ends first."
+      "If the definition has windows, prints the current window that ends first."
     },
     footer = {"", "Example:", "  byssus signals session visits visitor-7"})
 final class SignalsSessionCommand extends ClientCommand {

@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
     name = "values",
     description = {
       "Prints the current values of aggregates, or builds a training set.",
-      "With --labels, prints each label (a row of that file) as a JSON line, with the aggregates'"
+      "With --labels FILE, prints each label (a row of FILE) as a JSON line, with the aggregates'"
           + " values at the label's time. Events at or after that time are not included. Standard"
           + " error shows how many labels matched no key."
     },

@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
     name = "suggest",
     description = {
       "Prints definitions for your database: a change source, mirrors and views.",
-      "It checks the database first. Missing settings and grants (exit code 2), tables that cannot"
+      "Checks the database first. Missing settings and grants (exit code 2), tables that cannot"
           + " be captured, and likely secrets are reported on standard error.",
       "The password is read from $BYSSUS_DATABASE_PASSWORD, $PGPASSWORD or $MYSQL_PWD, or at a"
           + " prompt. If the cluster is a running 'byssus local', the password is saved in its"

@@ -60,7 +60,7 @@ final class ImportSource implements AutoCloseable {
       description =
           "The value column or template; several comma-separated columns form a JSON object."
               + " Default: the whole row as a JSON object. A column named 'value' is used instead"
-              + " if the input has a column 'partition_key', or in a two-column input if no option"
+              + " if the input has a column 'partition_key', or has two columns and no option"
               + " names a column.")
   private String value;
 
@@ -78,8 +78,7 @@ final class ImportSource implements AutoCloseable {
       paramLabel = "COLUMN",
       converter = TemplateText.class,
       description =
-          "The column or template of the expiry time, as in 2026-11-22T10:00:00Z; if it is empty in"
-              + " a row, the namespace's default TTL applies. Default: the column 'expires' if the"
+          "The column or template of the expiry time, as in 2026-11-22T10:00:00Z; if a row's expiry is empty, the namespace's default TTL applies. Default: the column 'expires' if the"
               + " input also has a column 'partition_key'")
   private Template expires;
 

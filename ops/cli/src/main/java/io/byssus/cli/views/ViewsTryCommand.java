@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
     name = "try",
     description = {
       "Previews the documents of a definition, without creating anything.",
-      "It reads a few rows from the running change sources. If the view already serves reads, the"
+      "Reads a few rows from the running change sources. If the view already serves reads, the"
           + " output includes the differences from its current documents."
     },
     footer = {
