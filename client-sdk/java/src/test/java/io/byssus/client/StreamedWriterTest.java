@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
@@ -63,6 +64,32 @@ final class StreamedWriterTest extends WriteScenario {
     int messages = cluster.streamMessages.get();
     assertTrue(messages < 10_000 / 32 + 50, messages + " messages");
     assertEquals(1, streams());
+  }
+
+  @Test
+  void writersThatOccupyEveryThreadOfTheCallbacksPoolFinish() throws Exception {
+    var pool = new ForkJoinPool(1);
+    try {
+      use(cluster.client().retryPolicy(PATIENT).callbackExecutor(pool));
+      AtomicInteger acknowledged = new AtomicInteger();
+      Runnable writes =
+          () -> {
+            try (StreamedWriter writer =
+                places.writer(WriterOptions.defaults().withMaxOpen(4, 1 << 26))) {
+              for (int i = 0; i < 100; i++) {
+                writer.put(
+                    Key.of("" + i),
+                    new byte[] {1},
+                    OperationOptions.defaults(),
+                    (result, failure) -> acknowledged.addAndGet(failure == null ? 1 : 0));
+              }
+            }
+          };
+      CompletableFuture.runAsync(writes, pool).get();
+      assertEquals(100, acknowledged.get());
+    } finally {
+      pool.shutdownNow();
+    }
   }
 
   @Test

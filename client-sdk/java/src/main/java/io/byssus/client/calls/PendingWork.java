@@ -42,7 +42,7 @@ public final class PendingWork {
       if (left <= 0) {
         return;
       }
-      TimeUnit.NANOSECONDS.timedWait(this, left);
+      CallbackWait.run(() -> TimeUnit.NANOSECONDS.timedWait(this, left));
     }
   }
 }

@@ -11,12 +11,10 @@ import io.byssus.proto.signals.v1.QueryResponse;
 import io.byssus.proto.signals.v1.UserResults;
 import io.byssus.signals.spec.SessionSpec;
 import io.byssus.signals.spec.Windows;
-import io.grpc.Context;
 import java.time.Clock;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ForkJoinPool;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -47,7 +45,7 @@ final class CurrentResults {
   }
 
   /** Blocks for a call to the control plane, once for each generation of a Session. */
-  CompletableFuture<GetCurrentResponse> get(GetCurrentRequest request) {
+  CompletableFuture<GetCurrentResponse> get(GetCurrentRequest request, Executor mayBlock) {
     String namespace = namespace(request.getName());
     QueryRequest.Builder query =
         QueryRequest.newBuilder()
@@ -58,7 +56,6 @@ final class CurrentResults {
     windows(namespace)
         .map(windows -> windows.current(clock.millis()).startMs())
         .ifPresent(startMs -> query.setFromMs(startMs).setToMs(startMs + 1));
-    Executor mayBlock = Context.current().fixedContextExecutor(ForkJoinPool.commonPool());
     return new ResultQuery(reads, query.build(), Optional.empty())
         .run()
         .thenCompose(
@@ -67,7 +64,7 @@ final class CurrentResults {
                 namespace.equals(namespace(request.getName()))
                     ? CompletableFuture.completedFuture(response(found))
                     : CompletableFuture.completedFuture(request)
-                        .thenComposeAsync(this::get, mayBlock));
+                        .thenComposeAsync(again -> get(again, mayBlock), mayBlock));
   }
 
   private String namespace(String name) {

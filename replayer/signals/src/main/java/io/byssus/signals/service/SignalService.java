@@ -121,7 +121,7 @@ public final class SignalService implements BindableService, AutoCloseable {
     NamespaceNames.problem(request.getName()).ifPresent(p -> fields.problem("name", p));
     users(fields, request.getUsersList());
     fields.finish();
-    return current.get(request);
+    return current.get(request, mayBlock());
   }
 
   CompletableFuture<GetValuesResponse> getValues(GetValuesRequest request) {

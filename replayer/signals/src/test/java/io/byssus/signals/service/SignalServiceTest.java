@@ -237,7 +237,9 @@ final class SignalServiceTest {
     Clock noon = Clock.fixed(Instant.ofEpochMilli(today * DAY_MS + DAY_MS / 2), ZoneOffset.UTC);
     UserResults found =
         new CurrentResults(reads, () -> ClusterImage.of(map.build()), page -> stored.build(), noon)
-            .get(GetCurrentRequest.newBuilder().setName("month").addUsers("ada").build())
+            .get(
+                GetCurrentRequest.newBuilder().setName("month").addUsers("ada").build(),
+                Runnable::run)
             .join()
             .getResults(0);
     assertFalse(found.getMore());

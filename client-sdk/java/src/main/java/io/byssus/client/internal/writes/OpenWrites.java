@@ -1,6 +1,7 @@
 package io.byssus.client.internal.writes;
 
 import io.byssus.client.calls.CallFailure;
+import io.byssus.client.calls.CallbackWait;
 import io.byssus.client.calls.Calls;
 import io.byssus.model.ErrorCode;
 import java.util.IdentityHashMap;
@@ -81,7 +82,9 @@ public final class OpenWrites {
           return false;
         }
         long patience = Math.min(left, LOOK_NANOS);
-        left -= patience - changed.awaitNanos(patience);
+        long start = System.nanoTime();
+        CallbackWait.run(() -> changed.awaitNanos(patience));
+        left -= System.nanoTime() - start;
       }
 
       return true;

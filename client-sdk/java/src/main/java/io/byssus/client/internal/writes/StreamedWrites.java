@@ -3,6 +3,7 @@ package io.byssus.client.internal.writes;
 import io.byssus.client.ByssusClientException;
 import io.byssus.client.WriteListener;
 import io.byssus.client.calls.CallFailure;
+import io.byssus.client.calls.CallbackWait;
 import io.byssus.client.calls.Calls;
 import io.byssus.client.internal.Blocking;
 import io.byssus.client.internal.WriteTerms;
@@ -244,7 +245,7 @@ public final class StreamedWrites {
       periods.add(new Period(last.ordinal + 1));
       last.reported(0);
       while (periods.getFirst().ordinal <= last.ordinal) {
-        periods.wait();
+        CallbackWait.run(periods::wait);
       }
     }
   }
