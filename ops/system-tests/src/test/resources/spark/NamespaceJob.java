@@ -1,3 +1,4 @@
+import io.byssus.testkit.Background;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -81,7 +82,7 @@ public final class NamespaceJob {
   /** Cancels a load when the test creates a file, and waits until the killed task has ended. */
   private static void killTask(Path folder) {
     CompletableFuture<Void> cancel =
-        CompletableFuture.runAsync(
+        Background.run(
             () -> {
               await(() -> Files.exists(folder.resolve("cancel")));
               spark.sparkContext().cancelAllJobs();

@@ -25,6 +25,7 @@ import io.byssus.proto.kv.v1.ScanShardRequest;
 import io.byssus.proto.kv.v1.WriteResponse;
 import io.byssus.proto.kv.v1.WriteStreamOpen;
 import io.byssus.proto.log.v1.LogRecord;
+import io.byssus.testkit.Background;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,7 +57,7 @@ class NamespaceTest {
   void aNamespaceCanBeUsedWhenItsCreationWasAnsweredThoughTheMapIsBehind() throws Exception {
     NamespaceEntry created = cluster.controlPlane.createUnannounced("fresh");
     CompletableFuture<WriteResponse> write =
-        CompletableFuture.supplyAsync(() -> cluster.kv().put(put("fresh")));
+        Background.supply(() -> cluster.kv().put(put("fresh")));
     await().until(() -> cluster.controlPlane.asked().contains("fresh"));
     cluster.controlPlane.announce(created);
     assertTrue(write.get(10, TimeUnit.SECONDS).getPosition() != 0);
@@ -66,8 +67,7 @@ class NamespaceTest {
   void aNamespaceCreatedJustAfterItWasNotFoundIsFound() {
     assertEquals(ErrorCode.NAMESPACE_NOT_FOUND, failure(() -> cluster.kv().put(put("n"))).code());
     NamespaceEntry created = cluster.controlPlane.createUnannounced("n");
-    CompletableFuture<WriteResponse> write =
-        CompletableFuture.supplyAsync(() -> cluster.kv().put(put("n")));
+    CompletableFuture<WriteResponse> write = Background.supply(() -> cluster.kv().put(put("n")));
     await().until(() -> cluster.controlPlane.asked().size() >= 2);
     cluster.controlPlane.announce(created);
     assertTrue(write.join().getPosition() != 0);
@@ -303,8 +303,7 @@ class NamespaceTest {
     await().untilAsserted(() -> assertDeleted(failure(() -> cluster.get("p", "s"))));
     NamespaceEntry undeleted = cluster.controlPlane.undeleteUnannounced(TestCluster.NAMESPACE);
     int asked = cluster.controlPlane.asked().size();
-    CompletableFuture<WriteResponse> write =
-        CompletableFuture.supplyAsync(() -> cluster.put("p", "t", "w"));
+    CompletableFuture<WriteResponse> write = Background.supply(() -> cluster.put("p", "t", "w"));
     await().until(() -> cluster.controlPlane.asked().size() > asked);
     cluster.controlPlane.announce(undeleted);
     assertTrue(write.get(10, TimeUnit.SECONDS).getPosition() != 0);

@@ -24,6 +24,7 @@ import io.byssus.proto.operations.v1.WatchOperationResponse;
 import io.byssus.runtime.GrpcListener;
 import io.byssus.runtime.Readiness;
 import io.byssus.runtime.config.HostPort;
+import io.byssus.testkit.Background;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
@@ -121,8 +122,7 @@ class OperationsTest {
     Iterator<WatchOperationResponse> steps = watch(7);
     assertEquals(operation, steps.next().getOperation());
     away = true;
-    CompletableFuture<Operation> second =
-        CompletableFuture.supplyAsync(() -> steps.next().getOperation());
+    CompletableFuture<Operation> second = Background.supply(() -> steps.next().getOperation());
     assertEquals(ErrorCode.CLUSTER_NOT_READY, failure(watch(7)), "who begins now is told so");
     operation =
         operation.toBuilder().setProgress(OperationProgress.newBuilder().setDone(5)).build();

@@ -21,6 +21,7 @@ import io.byssus.proto.kv.v1.ReadOptions;
 import io.byssus.proto.kv.v1.ResolveRequest;
 import io.byssus.proto.kv.v1.ResolveResponse;
 import io.byssus.proto.kv.v1.WriteResponse;
+import io.byssus.testkit.Background;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
@@ -138,7 +139,7 @@ class ReadTest {
     cluster.servers.forEach(server -> server.freezeAt(0));
     WriteResponse written = cluster.put("de", "berlin", "new");
     CompletableFuture<GetResponse> read =
-        CompletableFuture.supplyAsync(() -> cluster.kv().get(session("de", "berlin", written)));
+        Background.supply(() -> cluster.kv().get(session("de", "berlin", written)));
     await().until(() -> cluster.servers.stream().anyMatch(s -> s.calls("get") > 0));
     assertFalse(read.isDone());
     cluster.server(2).thaw();

@@ -21,6 +21,7 @@ import io.byssus.proto.kv.v1.SortKeyRange;
 import io.byssus.proto.kv.v1.WriteBatchRequest;
 import io.byssus.proto.kv.v1.WriteOperation;
 import io.byssus.proto.kv.v1.WriteResponse;
+import io.byssus.testkit.Background;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import java.time.Duration;
@@ -115,7 +116,7 @@ class ScanTest {
     cluster.servers.forEach(server -> server.scanStreams().breakAfter(3));
     // Both break off after three pieces in all; whichever goes on then starts a fresh count.
     CompletableFuture<Void> mend =
-        CompletableFuture.runAsync(
+        Background.run(
             () ->
                 await()
                     .until(

@@ -10,6 +10,7 @@ import io.byssus.model.GrpcErrors;
 import io.byssus.proto.internal.v1.ControlPlaneServiceGrpc;
 import io.byssus.proto.internal.v1.HeartbeatRequest;
 import io.byssus.proto.internal.v1.HeartbeatResponse;
+import io.byssus.testkit.Background;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.Optional;
@@ -120,7 +121,7 @@ final class ControlPlaneClientTest {
     b.stop();
     c.stop();
     CompletableFuture<HeartbeatResponse> call =
-        CompletableFuture.supplyAsync(() -> heartbeat(Duration.ofSeconds(20)));
+        Background.supply(() -> heartbeat(Duration.ofSeconds(20)));
     assertThrows(
         java.util.concurrent.TimeoutException.class,
         () -> call.get(1500, java.util.concurrent.TimeUnit.MILLISECONDS));

@@ -7,6 +7,7 @@ import io.byssus.clustermap.ControlPlaneClient;
 import io.byssus.clustermap.PeerCredentials;
 import io.byssus.proto.admin.v1.AdminServiceGrpc;
 import io.byssus.proto.admin.v1.ListNamespacesRequest;
+import io.byssus.testkit.Background;
 import io.byssus.testkit.proxy.FaultProxy;
 import io.byssus.testkit.proxy.Passage;
 import io.byssus.testkit.proxy.ProxyLoop;
@@ -66,7 +67,7 @@ final class VanishedHostTest {
       fresh.abandonConnections();
 
       CompletableFuture<?> administration =
-          CompletableFuture.runAsync(() -> assertEquals(1, namespaces(members)));
+          Background.run(() -> assertEquals(1, namespaces(members)));
       CompletableFuture<?> read =
           client
               .namespace("places")

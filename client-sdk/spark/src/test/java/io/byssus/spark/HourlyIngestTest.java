@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.testkit.Background;
 import java.io.FileNotFoundException;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
@@ -228,7 +229,7 @@ class HourlyIngestTest {
       int from = round * EVENTS / 2;
       send("twice.clicks", from, from + EVENTS, HourlyIngestTest::event);
       CompletableFuture<Void> beside =
-          CompletableFuture.runAsync(() -> assertDoesNotThrow(() -> run(other, Instant.now())));
+          Background.run(() -> assertDoesNotThrow(() -> run(other, Instant.now())));
       // One of the two may be refused, as the other was faster; never both.
       boolean done = succeeds(() -> run(options, Instant.now()));
       assertTrue(succeeds(beside::join) || done);

@@ -20,6 +20,7 @@ import io.byssus.proto.kv.v1.GetResponse;
 import io.byssus.proto.kv.v1.KvServiceGrpc;
 import io.byssus.runtime.ScriptedService.Gate;
 import io.byssus.runtime.config.HostPort;
+import io.byssus.testkit.Background;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
@@ -287,7 +288,7 @@ class GrpcListenerTest {
     watched.next();
     Awaitility.await().until(() -> service.gate("gated").waiting() == 1);
 
-    var closing = CompletableFuture.runAsync(listener::close);
+    var closing = Background.run(listener::close);
     var address = listener.address();
     Awaitility.await().until(() -> !accepts(address));
     assertFalse(closing.isDone());

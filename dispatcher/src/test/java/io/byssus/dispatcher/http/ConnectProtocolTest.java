@@ -19,6 +19,7 @@ import com.google.rpc.ErrorInfo;
 import io.byssus.dispatcher.http.HttpSocket.Envelope;
 import io.byssus.dispatcher.http.HttpSocket.Response;
 import io.byssus.model.CallHeaders;
+import io.byssus.testkit.Background;
 import io.grpc.Grpc;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -269,7 +270,7 @@ final class ConnectProtocolTest {
     Runnable respond = server.awaitHeld();
 
     CompletableFuture<Void> closed =
-        CompletableFuture.runAsync(server.listener::close).thenRun(server.http::close);
+        Background.run(server.listener::close).thenRun(server.http::close);
     await(() -> server.get("a").text().contains("SHUTTING_DOWN"));
     respond.run();
 

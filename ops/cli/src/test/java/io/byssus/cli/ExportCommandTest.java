@@ -12,6 +12,7 @@ import io.byssus.proto.kv.v1.NamespaceRecord;
 import io.byssus.proto.kv.v1.ReadContext;
 import io.byssus.proto.kv.v1.Record;
 import io.byssus.proto.kv.v1.ScanShardResponse;
+import io.byssus.testkit.Background;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -170,7 +171,7 @@ class ExportCommandTest {
     Path pipe = folder.resolve("pipe");
     assertEquals(0, new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor());
     CompletableFuture<List<String>> read =
-        CompletableFuture.supplyAsync(
+        Background.supply(
             () -> {
               try {
                 return Files.readAllLines(pipe);

@@ -10,6 +10,7 @@ import io.byssus.client.ByssusClientException;
 import io.byssus.client.Key;
 import io.byssus.cluster.NodeRole;
 import io.byssus.cluster.ProcessesConfig;
+import io.byssus.testkit.Background;
 import io.byssus.testkit.SmallDisk;
 import io.byssus.testkit.TestJvm;
 import java.nio.file.Files;
@@ -20,7 +21,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -133,9 +133,7 @@ final class OtherDisksTest {
     String metrics = cluster.processes().metricsAddress(cluster.leader().orElseThrow());
     assertEquals(256 << 20, Metrics.value(metrics, "byssus_disk_size_bytes", "disk=\"kafka-1:"));
     assertEquals(32 << 20, Metrics.value(metrics, "byssus_disk_size_bytes", "disk=\"store\""));
-    var backup =
-        CompletableFuture.supplyAsync(
-            () -> CommandResult.run("backup create --endpoint " + endpoint));
+    var backup = Background.supply(() -> CommandResult.run("backup create --endpoint " + endpoint));
     Path log = cluster.processes().process(cluster.leader().orElseThrow()).log();
     await()
         .atMost(TIMEOUT)

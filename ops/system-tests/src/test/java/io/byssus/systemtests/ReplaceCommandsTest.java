@@ -26,6 +26,7 @@ import io.byssus.client.admin.ConflictRule;
 import io.byssus.client.admin.NamespaceDescription;
 import io.byssus.client.admin.NamespaceSettings;
 import io.byssus.model.ErrorCode;
+import io.byssus.testkit.Background;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
@@ -38,7 +39,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
@@ -243,7 +243,7 @@ final class ReplaceCommandsTest {
     expected.remove("k1");
     // The stream overwrites rows of the file, and older records while they are deleted.
     var imported =
-        CompletableFuture.runAsync(
+        Background.run(
             () -> byssus(0, "below version 10 deleted", rows(0, 1_000, "new"), command + 10));
     for (int i = 0; i < 50 || !imported.isDone(); i++) {
       String key = "k" + (2 + i * 37 % 3_500);

@@ -31,6 +31,7 @@ import io.byssus.mariadb.EmbeddedMariaDb;
 import io.byssus.model.ErrorCode;
 import io.byssus.runtime.certs.Authority;
 import io.byssus.systemtests.views.Orders;
+import io.byssus.testkit.Background;
 import io.grpc.Server;
 import io.grpc.ServerCredentials;
 import io.grpc.TlsServerCredentials;
@@ -128,7 +129,7 @@ final class SecureClientsTest {
       AtomicLong acknowledged = new AtomicLong();
       AtomicBoolean done = new AtomicBoolean();
       CompletableFuture<Void> load =
-          CompletableFuture.runAsync(
+          Background.run(
               () -> {
                 while (!done.get()) {
                   counted.increment(KEY, 1);

@@ -13,6 +13,7 @@ import io.byssus.proto.log.v1.IncarnationStart;
 import io.byssus.proto.log.v1.LogRecord;
 import io.byssus.proto.log.v1.NamespaceRules;
 import io.byssus.proto.log.v1.Operation;
+import io.byssus.testkit.Background;
 import io.byssus.testkit.RandomRuns;
 import io.byssus.testkit.Seed;
 import io.byssus.wal.HaltReason;
@@ -108,7 +109,7 @@ class ShardCopyTest {
         List<LogEntry> part = log.subList(from, from + 1_000);
         source.apply(part.subList(0, 1));
         CompletableFuture<Void> applying =
-            CompletableFuture.runAsync(
+            Background.run(
                 () -> part.stream().skip(1).forEach(entry -> source.apply(List.of(entry))));
         try {
           source.checkpoint(directory.resolve(run + from));

@@ -2,7 +2,7 @@ package io.byssus.client.calls;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.concurrent.CompletableFuture;
+import io.byssus.testkit.Background;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -14,7 +14,7 @@ final class LiveCallsTest {
     var ended = new AtomicBoolean();
     live.results().add();
     var chain =
-        CompletableFuture.runAsync(
+        Background.run(
             () -> {
               for (int i = 0; i < 1_000_000; i++) {
                 // A result queues its callback, which starts the next write.

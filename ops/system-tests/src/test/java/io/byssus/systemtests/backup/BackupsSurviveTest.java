@@ -22,6 +22,7 @@ import io.byssus.systemtests.FaultSuite;
 import io.byssus.systemtests.TestCluster;
 import io.byssus.systemtests.backup.KillTally.Phase;
 import io.byssus.systemtests.faults.JournaledLoad;
+import io.byssus.testkit.Background;
 import io.byssus.testkit.S3Process;
 import io.byssus.testkit.Seed;
 import io.byssus.testkit.Violation;
@@ -207,8 +208,7 @@ final class BackupsSurviveTest {
     cluster.processes().startAll();
 
     AtomicBoolean copying = new AtomicBoolean();
-    CompletableFuture<Void> restore =
-        CompletableFuture.runAsync(() -> restoreCluster(url, copying));
+    CompletableFuture<Void> restore = Background.run(() -> restoreCluster(url, copying));
     ClusterOperator.await("the restore has begun").until(() -> copying.get() || restore.isDone());
     kills.during(
         Phase.CLUSTER_RESTORE,

@@ -16,6 +16,7 @@ import io.byssus.cluster.LocalClusterConfig;
 import io.byssus.cluster.NodeRole;
 import io.byssus.runtime.DataDirectory;
 import io.byssus.systemtests.TestCluster;
+import io.byssus.testkit.Background;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -135,8 +136,7 @@ final class LoadRecoveryTest {
   /** Returns the URL of a backup that was taken during the build. */
   private String aBuildWaitsForDiskSpace() throws Exception {
     restart(LATE, Map.of("min-free-disk", "1000GiB"));
-    CompletableFuture<Integer> loaded =
-        CompletableFuture.supplyAsync(() -> load(client, "films", "third"));
+    CompletableFuture<Integer> loaded = Background.supply(() -> load(client, "films", "third"));
     ClusterOperator.await("the load names the server without space")
         .until(
             () ->

@@ -18,6 +18,7 @@ import io.byssus.client.operations.OperationState;
 import io.byssus.cluster.NodeRole;
 import io.byssus.systemtests.Directories;
 import io.byssus.systemtests.TestCluster;
+import io.byssus.testkit.Background;
 import io.byssus.testkit.FakeS3;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -116,7 +117,7 @@ final class ThrottledRestoreTest {
         });
     var settings = new RestoreSettings(FakeS3.URL, "restored", 0, 1, 1, false);
     var backups = client.backups().withDeadline(ClusterOperator.TIMEOUT);
-    var restore = CompletableFuture.supplyAsync(() -> backups.restoreCluster(settings, step -> {}));
+    var restore = Background.supply(() -> backups.restoreCluster(settings, step -> {}));
 
     CompletableFuture.anyOf(copying, restore).get();
     cluster.processes().stop(LEADER, ClusterOperator.TIMEOUT);

@@ -24,6 +24,7 @@ import io.byssus.model.ErrorCode;
 import io.byssus.systemtests.CommandResult;
 import io.byssus.systemtests.Metrics;
 import io.byssus.systemtests.TestCluster;
+import io.byssus.testkit.Background;
 import io.byssus.testkit.SmallDisk;
 import java.io.IOException;
 import java.net.URI;
@@ -187,7 +188,7 @@ final class RefusedWritesTest {
     client.signals().send("visits", List.of(visit.formatted(System.currentTimeMillis())));
     client.definitions().apply(MIRROR);
     CompletableFuture<CommandResult> imported =
-        CompletableFuture.supplyAsync(
+        Background.supply(
             () ->
                 CommandResult.run(
                     arguments("import --namespace plain"),

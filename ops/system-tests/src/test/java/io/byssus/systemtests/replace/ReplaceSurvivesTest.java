@@ -30,6 +30,7 @@ import io.byssus.cluster.ClusterProcesses;
 import io.byssus.cluster.NodeRole;
 import io.byssus.systemtests.ReleasedBuild;
 import io.byssus.systemtests.TestCluster;
+import io.byssus.testkit.Background;
 import io.byssus.testkit.Seed;
 import io.byssus.testkit.TestJvm;
 import java.io.File;
@@ -268,7 +269,7 @@ final class ReplaceSurvivesTest {
       System.out.println("Killing " + victim + " at step " + step);
       try (NamespaceLoad load = client.loads().start(NAMESPACE)) {
         int id = load.staging().id();
-        var done = CompletableFuture.runAsync(() -> write(load, victim).commit());
+        var done = Background.run(() -> write(load, victim).commit());
         await()
             .until(
                 () ->

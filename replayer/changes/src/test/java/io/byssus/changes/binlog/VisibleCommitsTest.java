@@ -9,6 +9,7 @@ import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.source.Servers;
 import io.byssus.mariadb.DatabaseServer;
 import io.byssus.tables.mysql.DatabaseConnection;
+import io.byssus.testkit.Background;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -53,7 +54,7 @@ class VisibleCommitsTest {
         rows++;
         before = server.binlogEnd();
         String sql = "INSERT INTO " + name + ".t VALUES (" + rows + ")";
-        insert = CompletableFuture.runAsync(() -> mysql.execute(sql));
+        insert = Background.run(() -> mysql.execute(sql));
         awaitLogged(server, before);
         visible = number(copy, count);
       } while (visible == rows && rows < MAX_ATTEMPTS);

@@ -7,6 +7,7 @@ import io.byssus.mariadb.EmbeddedMariaDb;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.TableName;
+import io.byssus.testkit.Background;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -18,7 +19,6 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -43,7 +43,7 @@ class TableCopiesTest {
     var stop = new AtomicBoolean();
     try (var capture = Capture.of("copied", Capture.spec(database.port(), "copied.t"))) {
       capture.until(ends(4));
-      var writes = CompletableFuture.runAsync(() -> write(stop));
+      var writes = Background.run(() -> write(stop));
       capture.request(new SnapshotRequest(Optional.of(table), List.of()));
       capture.until(ends(4));
       stop.set(true);

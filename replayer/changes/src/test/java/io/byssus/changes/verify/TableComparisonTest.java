@@ -12,6 +12,7 @@ import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.TableName;
+import io.byssus.testkit.Background;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -56,8 +57,8 @@ class TableComparisonTest {
         "CREATE TABLE compared.t(id INT PRIMARY KEY, v INT)",
         "INSERT INTO compared.t SELECT seq, 0 FROM compared.seq_1_to_" + ROWS);
     capture.until(Capture.Written::isEnd);
-    captures = CompletableFuture.runAsync(this::capture);
-    writes = CompletableFuture.runAsync(this::write);
+    captures = Background.run(this::capture);
+    writes = Background.run(this::write);
     String group = "compared";
     try (FollowedTable mirror =
         new FollowedTable(kafka.bootstrapServers(), topics.topic(TABLE), group)) {

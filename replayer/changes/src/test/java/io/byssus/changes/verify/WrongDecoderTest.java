@@ -12,6 +12,7 @@ import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.TableName;
+import io.byssus.testkit.Background;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -83,7 +84,7 @@ class WrongDecoderTest {
 
   private void startTask() {
     stopped = false;
-    polling = CompletableFuture.runAsync(this::poll);
+    polling = Background.run(this::poll);
   }
 
   private void poll() {
