@@ -46,7 +46,8 @@ import picocli.CommandLine.Parameters;
           + " with SQL, and compares every document with the result of an SQL query.",
       "",
       "With 'planners': computes a user segment from searches in Kafka and bookings in MariaDB,"
-          + " joins it to each customer's document, and sends each membership change to a webhook. It kills a replayer, rebuilds and rolls back the segment, and checks all results.",
+          + " joins it to each customer's document, and sends each membership change to a webhook."
+          + " It kills a replayer, rebuilds and rolls back the segment, and checks all results.",
       "",
       "With 'backup': overwrites city records until the log has been trimmed, and restores a"
           + " namespace as it was before a mistake. It then destroys Kafka and every data"

@@ -25,8 +25,9 @@ import picocli.CommandLine.Option;
     name = "oidc",
     description = {
       "Shows, sets or removes the OIDC provider whose tokens are accepted.",
-      "Without options, shows the provider. Roles list the provider's users as oidc:SUBJECT and its groups as"
-          + " group:NAME. The control plane fetches the provider's keys now and every five minutes."
+      "Without options, shows the provider. Roles list the provider's users as oidc:SUBJECT and its"
+          + " groups as group:NAME. The control plane fetches the provider's keys now and every"
+          + " five minutes."
     },
     footer = {
       "",

@@ -29,8 +29,8 @@ import picocli.CommandLine.Parameters;
       "The cluster stores only a hash, so the token cannot be shown again. Standard output contains"
           + " only the token. Earlier tokens of the same name stay valid until they expire or are"
           + " revoked.",
-      "Permissions given as options replace those of the role token-NAME, and apply to all tokens named"
-          + " NAME."
+      "Permissions given as options replace those of the role token-NAME, and apply to all tokens"
+          + " named NAME."
     },
     footer = {
       "",

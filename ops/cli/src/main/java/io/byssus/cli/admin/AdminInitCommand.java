@@ -31,8 +31,9 @@ import picocli.CommandLine.Option;
       "Run it once. Repeating it with the same settings is not an error. The"
           + " endpoint may be a dispatcher or a control-plane member.",
       "With --from-backup, the new cluster gets the records, namespaces and definitions of a"
-          + " backup, and a new id. The backup is copied into this cluster's object store."
-          + " Ctrl-C does not stop the restore; repeat the command to watch progress, or to resume after a failure."
+          + " backup, and a new id. The backup is copied into this cluster's object store. Ctrl-C"
+          + " does not stop the restore; repeat the command to watch progress, or to resume after a"
+          + " failure."
     },
     footer = {
       "",
@@ -103,9 +104,10 @@ final class AdminInitCommand extends Subcommand {
       paramLabel = "URL",
       converter = StoreUrlText.class,
       description =
-          "Restore this backup, as listed by 'byssus backup list --store URL'. If a store holds one cluster, the store's URL selects the newest backup. The log after that backup is then"
-              + " replayed, if Kafka still has it. Append +log to a backup's URL to replay the log"
-              + " after that backup. The control plane reads the backup with the endpoint and"
+          "Restore this backup, as listed by 'byssus backup list --store URL'. If a store holds one"
+              + " cluster, the store's URL selects the newest backup. The log after that backup is"
+              + " then replayed, if Kafka still has it. Append +log to a backup's URL to replay the"
+              + " log after that backup. The control plane reads the backup with the endpoint and"
               + " credentials of its own store.")
   private String fromBackup;
 

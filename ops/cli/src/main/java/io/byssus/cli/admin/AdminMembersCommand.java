@@ -60,15 +60,17 @@ final class AdminMembersCommand {
       name = "add",
       description = {
         "Adds a member to the control plane, and waits until it votes.",
-        "First start the new member with 'join: true' and an empty data directory. All existing members"
-            + " must be up, so remove a failed member before you add its replacement."
+        "First start the new member with 'join: true' and an empty data directory. All existing"
+            + " members must be up, so remove a failed member before you add its replacement."
       },
       footer = {"", "Example:", "  byssus admin members add cp-4.example.com:7402"})
   static final class AddCommand extends ClientCommand {
 
     @Mixin private Change change;
 
-    @Parameters(paramLabel = "ADDRESS", description = "The new member's gRPC address, as host:port.")
+    @Parameters(
+        paramLabel = "ADDRESS",
+        description = "The new member's gRPC address, as host:port.")
     private String address;
 
     @Override
@@ -84,7 +86,8 @@ final class AdminMembersCommand {
       description = {
         "Removes a member from the control plane, and waits until it no longer votes.",
         "The member may be the leader, be down, or still be joining. A majority of the remaining"
-            + " members must be up. Afterwards, stop the removed member and delete its data directory."
+            + " members must be up. Afterwards, stop the removed member and delete its data"
+            + " directory."
       },
       footer = {"", "Example:", "  byssus admin members remove cp-2"})
   static final class RemoveCommand extends ClientCommand {
@@ -115,7 +118,8 @@ final class AdminMembersCommand {
         defaultValue = "1m",
         converter = DurationConverter.class,
         description =
-            "How long to wait (default: ${DEFAULT-VALUE}). A timeout does not cancel the membership change.")
+            "How long to wait (default: ${DEFAULT-VALUE}). A timeout does not cancel the membership"
+                + " change.")
     private Duration wait;
 
     int await(Streams streams, ByssusClient client, String id, State pending, String done)

@@ -71,7 +71,9 @@ final class AdminRebuildDefinitionsCommand extends ClientCommand {
   @Option(
       names = "--drill",
       description =
-          "Write nothing outside the cluster. Connectors, merge queues, PostgreSQL sources, and Redis, Memcached and OpenSearch sinks stay frozen, as do their dependents. Exit code 6 if you name one of them.")
+          "Write nothing outside the cluster. Connectors, merge queues, PostgreSQL sources, and"
+              + " Redis, Memcached and OpenSearch sinks stay frozen, as do their dependents. Exit"
+              + " code 6 if you name one of them.")
   private boolean drill;
 
   @Override

@@ -18,9 +18,9 @@ import picocli.CommandLine.Mixin;
     description = {
       "Checks the cluster's health, and lists problems and their remedies, most severe first.",
       "Exit code 1 if requests are being refused, or would be after one more failure. The code is"
-          + " also 1 if a definition is stopped, failing or withholding (not capturing) a table, or if backups or"
-          + " log trimming need an operator. The output includes the last backup and the size of"
-          + " the log."
+          + " also 1 if a definition is stopped, failing or withholding (not capturing) a table, or"
+          + " if backups or log trimming need an operator. The output includes the last backup and"
+          + " the size of the log."
     },
     footer = {"", "Example:", "  byssus status"})
 public final class AdminStatusCommand extends ClientCommand {

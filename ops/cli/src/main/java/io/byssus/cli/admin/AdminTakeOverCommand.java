@@ -10,9 +10,10 @@ import picocli.CommandLine.Option;
     name = "take-over",
     description = {
       "Makes this cluster the owner of the original cluster's backups and external resources.",
-      "Run it on a restored or fenced (locked-out) copy. Stop the original permanently first. The command watches the object store for 30 seconds, and"
-          + " fails if the original is running. If the original starts again, it is fenced. Do not"
-          + " use this command in a recovery drill."
+      "Run it on a restored or fenced (locked-out) copy. Stop the original permanently first. The"
+          + " command watches the object store for 30 seconds, and fails if the original is"
+          + " running. If the original starts again, it is fenced. Do not use this command in a"
+          + " recovery drill."
     },
     footer = {
       "",
@@ -25,9 +26,9 @@ final class AdminTakeOverCommand extends ClusterOperationCommand {
   @Option(
       names = "--original-is-gone",
       description =
-          "Confirm that the original is stopped permanently. Required if the original's cluster format"
-              + " is below 4 or its object store is unavailable, which prevents the automatic"
-              + " check.")
+          "Confirm that the original is stopped permanently. Required if the original's cluster"
+              + " format is below 4 or its object store is unavailable, which prevents the"
+              + " automatic check.")
   private boolean originalIsGone;
 
   @Override

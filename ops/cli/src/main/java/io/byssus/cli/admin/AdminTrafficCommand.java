@@ -69,7 +69,8 @@ final class AdminTrafficCommand extends ClientCommand {
         names = "--hot-keys",
         paramLabel = "NAME",
         description =
-            "List this namespace's most requested partition keys (up to 10), from sampled requests.")
+            "List this namespace's most requested partition keys (up to 10), from sampled"
+                + " requests.")
     private String hotKeys;
   }
 

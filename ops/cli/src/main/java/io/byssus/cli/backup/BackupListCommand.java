@@ -36,10 +36,10 @@ import picocli.CommandLine.Option;
     description = {
       "Lists the backups, the oldest first.",
       "SIZE is what a restore downloads. NEW is the data uploaded for the backup; the rest is"
-          + " shared with older backups. The newest backup is kept even after it expires. A restored"
-          + " cluster also lists the original cluster's backups ('earlier backups'), with their"
-          + " URLs. PROBLEM names an object that prevents a backup's restore. With --store, lists"
-          + " the backups of all clusters in the store, with the URLs for 'byssus admin init"
+          + " shared with older backups. The newest backup is kept even after it expires. A"
+          + " restored cluster also lists the original cluster's backups ('earlier backups'), with"
+          + " their URLs. PROBLEM names an object that prevents a backup's restore. With --store,"
+          + " lists the backups of all clusters in the store, with the URLs for 'byssus admin init"
           + " --from-backup'."
     },
     footer = {

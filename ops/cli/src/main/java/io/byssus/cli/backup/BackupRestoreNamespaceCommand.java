@@ -30,7 +30,8 @@ final class BackupRestoreNamespaceCommand extends ClusterOperationCommand {
   @Parameters(
       index = "0",
       paramLabel = "NAME",
-      description = "The namespace's name at the restore point. The namespace may have been deleted since.")
+      description =
+          "The namespace's name at the restore point. The namespace may have been deleted since.")
   private String namespace;
 
   @Option(
@@ -47,7 +48,8 @@ final class BackupRestoreNamespaceCommand extends ClusterOperationCommand {
       paramLabel = "NUMBER",
       converter = BackupName.Text.class,
       description =
-          "Restore the state in this backup. In a restored cluster, identify the original cluster's backups by URL.")
+          "Restore the state in this backup. In a restored cluster, identify the original cluster's"
+              + " backups by URL.")
   private BackupName backup;
 
   @Option(

@@ -7,8 +7,8 @@ import picocli.CommandLine.Command;
     name = "certs",
     description = {
       "Creates and renews the TLS certificates of nodes and users.",
-      "These commands only change files. Running processes and clients reload changed certificates within"
-          + " seconds."
+      "These commands only change files. Running processes and clients reload changed certificates"
+          + " within seconds."
     },
     footer = {
       "",

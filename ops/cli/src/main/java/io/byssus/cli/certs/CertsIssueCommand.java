@@ -19,8 +19,9 @@ import picocli.CommandLine.Parameters;
     name = "issue",
     description = {
       "Issues certificates for users, administrators or nodes.",
-      "Each is written to the folder DIR/NAME, replacing any earlier certificate. A user has the permissions"
-          + " of the roles that list the member cert:NAME. An administrator has every permission."
+      "Each is written to the folder DIR/NAME, replacing any earlier certificate. A user has the"
+          + " permissions of the roles that list the member cert:NAME. An administrator has every"
+          + " permission."
     },
     footer = {
       "",

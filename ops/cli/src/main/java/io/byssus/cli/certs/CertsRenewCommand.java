@@ -18,8 +18,8 @@ import picocli.CommandLine.Parameters;
     name = "renew",
     description = {
       "Replaces certificates and their keys, and keeps their names and hosts.",
-      "The earlier certificates stay valid until they expire, unless each node's 'denied' file lists their"
-          + " serial numbers."
+      "The earlier certificates stay valid until they expire, unless each node's 'denied' file"
+          + " lists their serial numbers."
     })
 final class CertsRenewCommand extends Subcommand {
 

@@ -17,7 +17,8 @@ import picocli.CommandLine.Parameters;
       "Replaces the certificate authority in three steps, without a restart.",
       "'trust' creates the next authority and adds it to every ca.crt. 'switch' reissues every"
           + " certificate from that authority. 'finish' deletes the previous authority and removes"
-          + " it from every ca.crt. After each step, copy the certificate folders from --out to all nodes and clients before continuing."
+          + " it from every ca.crt. After each step, copy the certificate folders from --out to all"
+          + " nodes and clients before continuing."
     })
 final class CertsRotateCommand extends Subcommand {
 

@@ -38,14 +38,16 @@ final class NodeFiles {
       names = "--host",
       paramLabel = "HOST",
       split = ",",
-      description = "Additional DNS names or IP addresses of dispatchers, such as a load balancer's.")
+      description =
+          "Additional DNS names or IP addresses of dispatchers, such as a load balancer's.")
   private List<String> dispatcherHosts = new ArrayList<>();
 
   @Option(
       names = "--helm-release",
       paramLabel = "NAMESPACE/RELEASE",
       description =
-          "Issue one certificate per role of this Helm release, without configuration files. A role's pods share its certificate.")
+          "Issue one certificate per role of this Helm release, without configuration files. A"
+              + " role's pods share its certificate.")
   private String helmRelease;
 
   record Node(CertificateRole role, String id, List<String> hosts) {}

@@ -40,8 +40,7 @@ final class ChangesVerifyCommand extends ClientCommand {
   @Option(
       names = "--repair",
       description =
-          "Reread each differing row from the database. This repairs every copy"
-              + " of the row.")
+          "Reread each differing row from the database. This repairs every copy" + " of the row.")
   private boolean repair;
 
   @Parameters(index = "0", paramLabel = "NAME", description = "The name of the Sink.")

@@ -43,8 +43,8 @@ public abstract class ClusterOptions {
       names = "--context",
       paramLabel = "NAME",
       description =
-          "The context (saved addresses and credentials) to use. Default: $BYSSUS_CONTEXT, else the current"
-              + " context")
+          "The context (saved addresses and credentials) to use. Default: $BYSSUS_CONTEXT, else the"
+              + " current context")
   private String contextName;
 
   @Option(names = "--tls", paramLabel = "DIR", description = TLS_HELP)

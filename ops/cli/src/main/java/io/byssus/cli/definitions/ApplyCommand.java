@@ -67,9 +67,10 @@ public final class ApplyCommand extends Subcommand {
       description =
           "Wait for at most TIME (default: ${FALLBACK-VALUE}) until all results are readable,"
               + " webhooks use the new generations and new connection settings are in use. Progress"
-              + " is shown meanwhile. Exit code"
-              + " 4 on timeout; the build continues. Exit code 2 if a definition cannot be built,"
-              + " such as a view that does not fit the schema of its tables. Exit code 6 if you changed a frozen definition; see 'byssus admin rebuild-definitions'.")
+              + " is shown meanwhile. Exit code 4 on timeout; the build continues. Exit code 2 if a"
+              + " definition cannot be built, such as a view that does not fit the schema of its"
+              + " tables. Exit code 6 if you changed a frozen definition; see 'byssus admin"
+              + " rebuild-definitions'.")
   private Duration patience;
 
   @Override

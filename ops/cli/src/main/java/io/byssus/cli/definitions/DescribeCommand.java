@@ -41,10 +41,10 @@ import picocli.CommandLine.Option;
     name = "describe",
     description = {
       "Shows a definition's inputs, dependents, placement, progress and problems.",
-      "A generation is one build of the definition's results. In the output, PART is one task of a generation,"
-          + " such as the work for one table; RECORDS and LAG count the records that the task has"
-          + " processed and has yet to process. NAMESPACE is the name that clients read; HELD IN is"
-          + " the namespace that stores the records.",
+      "A generation is one build of the definition's results. In the output, PART is one task of a"
+          + " generation, such as the work for one table; RECORDS and LAG count the records that"
+          + " the task has processed and has yet to process. NAMESPACE is the name that clients"
+          + " read; HELD IN is the namespace that stores the records.",
       "Exit code 3 if the definition does not exist."
     },
     footer = {
@@ -61,7 +61,8 @@ public final class DescribeCommand extends ClientCommand {
   @Option(
       names = "--compare",
       description =
-          "Also compare all records of the serving generation (the one that clients read) with those of the generation it replaced.")
+          "Also compare all records of the serving generation (the one that clients read) with"
+              + " those of the generation it replaced.")
   private boolean compare;
 
   @Override

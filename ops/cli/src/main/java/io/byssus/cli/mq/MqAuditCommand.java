@@ -24,7 +24,9 @@ import picocli.CommandLine.Parameters;
     name = "audit",
     description = {
       "Shows, for every commit on the target branch, which checks passed on that exact commit.",
-      "Reports commits that lack a passed check and commits that were pushed manually. Also verifies each landed (merged) change by repeating the merge, squash or rebase in an ordinary git clone and comparing the resulting files with those on the branch. This"
+      "Reports commits that lack a passed check and commits that were pushed manually. Also"
+          + " verifies each landed (merged) change by repeating the merge, squash or rebase in an"
+          + " ordinary git clone and comparing the resulting files with those on the branch. This"
           + " requires git and access to the repository. Exit code 8 if it finds a problem."
     },
     footer = {"", "Examples:", "  byssus mq audit shop", "  byssus mq audit shop --problems"})

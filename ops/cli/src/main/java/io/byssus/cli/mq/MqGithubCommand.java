@@ -25,11 +25,11 @@ import picocli.CommandLine.Parameters;
     name = "github",
     description = {
       "Lands GitHub pull requests through a merge queue, until Ctrl-C.",
-      "When a user with write permission labels an open pull request that is not a draft, the pull request's"
-          + " current head is enqueued. The pull request is removed from the queue if it no longer"
-          + " meets these conditions. A pull request gets a commit status while it waits, and a"
-          + " comment when it leaves the queue. If a check in the MergeQueue definition has no"
-          + " command, its result is taken from the GitHub check run of the same name.",
+      "When a user with write permission labels an open pull request that is not a draft, the pull"
+          + " request's current head is enqueued. The pull request is removed from the queue if it"
+          + " no longer meets these conditions. A pull request gets a commit status while it waits,"
+          + " and a comment when it leaves the queue. If a check in the MergeQueue definition has"
+          + " no command, its result is taken from the GitHub check run of the same name.",
       "On GitHub, add a webhook with a secret for the events 'Pull requests' and"
           + " 'Check runs'. The GitHub token must be allowed to write commit statuses, issues"
           + " and pull requests, and to read checks and contents."
@@ -65,7 +65,8 @@ final class MqGithubCommand extends Subcommand {
       names = "--trust-labeller",
       paramLabel = "LOGIN",
       description =
-          "An account, such as a bot, that may enqueue pull requests by labelling them, even without write permission. Repeatable.")
+          "An account, such as a bot, that may enqueue pull requests by labelling them, even"
+              + " without write permission. Repeatable.")
   private List<String> trustedLabellers = new ArrayList<>();
 
   @Option(

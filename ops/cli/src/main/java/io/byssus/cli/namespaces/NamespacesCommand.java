@@ -13,9 +13,7 @@ import picocli.CommandLine.Command;
 /** {@code byssus namespaces}: the cluster's namespaces. */
 @Command(
     name = "namespaces",
-    description = {
-      "Creates, changes, deletes, lists and describes namespaces (key-value tables)."
-    },
+    description = {"Creates, changes, deletes, lists and describes namespaces (key-value tables)."},
     footer = {
       "",
       "Examples:",

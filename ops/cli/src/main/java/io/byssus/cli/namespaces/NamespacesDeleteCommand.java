@@ -24,10 +24,11 @@ import picocli.CommandLine.Parameters;
     name = "delete",
     description = {
       "Deletes a namespace. It can be undeleted for a limited time.",
-      "The namespace becomes inaccessible immediately. Its records are removed permanently after the undelete deadline, which the output shows. Exit code 3 if the namespace does not"
+      "The namespace becomes inaccessible immediately. Its records are removed permanently after"
+          + " the undelete deadline, which the output shows. Exit code 3 if the namespace does not"
           + " exist.",
-      "With --now, the namespace cannot be undeleted, and its disk space is freed at once, even on servers"
-          + " that have halted on a full disk."
+      "With --now, the namespace cannot be undeleted, and its disk space is freed at once, even on"
+          + " servers that have halted on a full disk."
     })
 final class NamespacesDeleteCommand extends ClientCommand {
 

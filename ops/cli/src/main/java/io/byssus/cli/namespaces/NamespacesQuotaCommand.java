@@ -53,8 +53,7 @@ final class NamespacesQuotaCommand extends ClientCommand {
   @Option(
       names = "--units",
       paramLabel = "NUMBER",
-      description =
-          "The throughput limit, in units per second across all clients; 0: no limit.")
+      description = "The throughput limit, in units per second across all clients; 0: no limit.")
   private Long units;
 
   @Option(

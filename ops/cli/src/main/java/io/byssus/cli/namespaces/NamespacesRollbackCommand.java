@@ -18,8 +18,9 @@ import picocli.CommandLine.Parameters;
     description = {
       "Switches a replaced namespace back to its previous table.",
       "Undoes 'byssus import --replace' or a Spark overwrite. By default, the previous table is"
-          + " kept for a day. Writes made since the replacement stay in the newer table, and running loads into the namespace fail. Repeating the command changes nothing. Exit code 3 if no"
-          + " previous table is kept."
+          + " kept for a day. Writes made since the replacement stay in the newer table, and"
+          + " running loads into the namespace fail. Repeating the command changes nothing. Exit"
+          + " code 3 if no previous table is kept."
     },
     footer = {
       "",

@@ -22,8 +22,8 @@ public final class RoleCommand implements Callable<Integer> {
       names = "--security",
       paramLabel = "DIR",
       description =
-          "Use TLS and check permissions, with this node's folder from 'byssus certs'. Overrides the"
-              + " setting security.directory.")
+          "Use TLS and check permissions, with this node's folder from 'byssus certs'. Overrides"
+              + " the setting security.directory.")
   private Path security;
 
   @Option(

@@ -47,8 +47,8 @@ import picocli.CommandLine.TypeConversionException;
       "",
       "Records are ordered within a shard, but not across shards. An export is not a snapshot:"
           + " concurrent writes may or may not be included. The --out file appears only when it is"
-          + " complete. If the file already exists, the exit code is 6 unless --force is given. Without"
-          + " --out, the output is incomplete if the exit code is not 0."
+          + " complete. If the file already exists, the exit code is 6 unless --force is given."
+          + " Without --out, the output is incomplete if the exit code is not 0."
     },
     footer = {
       "",

@@ -78,8 +78,9 @@ final class ImportSource implements AutoCloseable {
       paramLabel = "COLUMN",
       converter = TemplateText.class,
       description =
-          "The column or template of the expiry time, as in 2026-11-22T10:00:00Z; if a row's expiry is empty, the namespace's default TTL applies. Default: the column 'expires' if the"
-              + " input also has a column 'partition_key'")
+          "The column or template of the expiry time, as in 2026-11-22T10:00:00Z; if a row's expiry"
+              + " is empty, the namespace's default TTL applies. Default: the column 'expires' if"
+              + " the input also has a column 'partition_key'")
   private Template expires;
 
   @Option(

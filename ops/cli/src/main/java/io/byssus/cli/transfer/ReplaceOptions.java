@@ -25,7 +25,8 @@ final class ReplaceOptions {
   @Option(
       names = "--delete-older",
       description =
-          "After the import, delete the records whose version is lower than the input's. Use it if other clients write to the namespace and its conflict rule is 'version'. All rows"
+          "After the import, delete the records whose version is lower than the input's. Use it if"
+              + " other clients write to the namespace and its conflict rule is 'version'. All rows"
               + " need the same version; --version can then be a number.")
   private boolean deleteOlder;
 

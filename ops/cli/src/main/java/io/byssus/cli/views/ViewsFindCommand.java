@@ -73,7 +73,8 @@ final class ViewsFindCommand extends ClientCommand {
   @Option(
       names = "--filter",
       paramLabel = "CEL",
-      description = "Only documents that match this expression, which can use the variables doc and params.")
+      description =
+          "Only documents that match this expression, which can use the variables doc and params.")
   private String filter;
 
   @Option(
