@@ -25,8 +25,8 @@ final class AdminCutOverCommand extends ClientCommand {
   @Option(
       names = "--force",
       description =
-          "Require only one replica per shard to be replaying the log. That replica may lag, but"
-              + " must not differ from a majority of replicas.")
+          "Require only one replica per shard to be replaying the log. That replica may lag, or"
+              + " differ from the others if no majority agrees.")
   private boolean force;
 
   @Override

@@ -10,8 +10,8 @@ import picocli.CommandLine.Option;
     name = "take-over",
     description = {
       "Makes this cluster the owner of the original cluster's backups and external resources.",
-      "Run it on a restored or fenced (locked-out) copy. Stop the original permanently first. The"
-          + " command watches the object store for 30 seconds, and fails if the original is"
+      "Run it on a restored or fenced (locked-out) cluster. Stop the original permanently first."
+          + " The command watches the object store for 30 seconds, and fails if the original is"
           + " running. If the original starts again, it is fenced. Do not use this command in a"
           + " recovery drill."
     },

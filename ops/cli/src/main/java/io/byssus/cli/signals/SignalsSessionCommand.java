@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
 final class SignalsSessionCommand extends ClientCommand {
   @Mixin private AfterOption after;
 
-  @Parameters(index = "0", paramLabel = "NAME", description = "The name of the Session.")
+  @Parameters(index = "0", paramLabel = "NAME", description = "The name of the Session definition.")
   private String name;
 
   @Parameters(index = "1", paramLabel = "USER", description = "The user.")
