@@ -1,4 +1,3 @@
-import io.byssus.testkit.Background;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,7 +81,7 @@ public final class NamespaceJob {
   /** Cancels a load when the test creates a file, and waits until the killed task has ended. */
   private static void killTask(Path folder) {
     CompletableFuture<Void> cancel =
-        Background.run(
+        CompletableFuture.runAsync(
             () -> {
               await(() -> Files.exists(folder.resolve("cancel")));
               spark.sparkContext().cancelAllJobs();
