@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.fakes.InMemoryWal;
 import io.byssus.model.ByssusException;
+import io.byssus.model.CallHeaders;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.admin.v1.AdminServiceGrpc;
 import io.byssus.proto.admin.v1.DescribeNamespaceRequest;
@@ -29,10 +30,12 @@ import io.byssus.runtime.node.NodeRuntime;
 import io.byssus.wal.LogClock;
 import io.byssus.wal.Wal;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -45,6 +48,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -60,6 +64,7 @@ class DispatcherNodeTest {
   private final InMemoryWal wal = new InMemoryWal(TestCluster.SHARDS, System::currentTimeMillis);
   private final List<AutoCloseable> open = new ArrayList<>();
   private CompletableFuture<Void> firstLook = CompletableFuture.completedFuture(null);
+  private volatile Supplier<KeptOpen> opener = () -> new KeptOpen(wal, firstLook);
   private FakeControlPlane controlPlane;
   private FakeServer server;
 
@@ -108,6 +113,29 @@ class DispatcherNodeTest {
     awaitHealth(node, 200, "");
     await().until(() -> status(health) == ServingStatus.SERVING);
     assertTrue(kv(node).put(TestCluster.putRequest("p", "s", "v")).getPosition() != 0);
+  }
+
+  /** HTTP reports CLUSTER_NOT_READY as status 400, which clients do not retry. */
+  @Test
+  void aStartingDispatcherReportsThatItIsUnavailable() throws Exception {
+    opener =
+        () -> {
+          throw new IllegalStateException("the log cannot be opened");
+        };
+    var headers = new Metadata();
+    headers.put(CallHeaders.IDEMPOTENCY_KEY, "once");
+    var plain = kv(start(Optional.empty(), 100));
+    var keyed = plain.withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
+    var put = TestCluster.putRequest("p", "s", "v");
+    assertEquals(
+        ErrorCode.CONTROL_PLANE_UNAVAILABLE, TestCluster.failure(() -> keyed.put(put)).code());
+
+    controlPlane.change(MapChange.newBuilder().setCluster(TestCluster.cluster()).build());
+    controlPlane.change(TestCluster.node(server));
+    place();
+    controlPlane.create(TestCluster.NAMESPACE);
+    await()
+        .until(() -> TestCluster.failure(() -> plain.put(put)).code() == ErrorCode.LOG_UNAVAILABLE);
   }
 
   @Test
@@ -308,9 +336,7 @@ class DispatcherNodeTest {
             Optional.empty());
     return closing(
         new NodeRuntime()
-            .start(
-                new DispatcherAssembly(
-                    config, Clock.systemUTC(), cluster -> new KeptOpen(wal, firstLook))));
+            .start(new DispatcherAssembly(config, Clock.systemUTC(), cluster -> opener.get())));
   }
 
   private KvServiceGrpc.KvServiceBlockingStub kv(NodeRuntime node) {

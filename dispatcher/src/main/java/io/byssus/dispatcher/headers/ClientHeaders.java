@@ -92,9 +92,13 @@ public final class ClientHeaders implements ServerInterceptor {
           "write streams do not support " + both + "; use WriteBatch, or writer stamps");
     }
     if (image.cluster().isEmpty()) {
-      throw new ByssusException(
-          ErrorCode.CLUSTER_NOT_READY,
-          "this dispatcher is starting, or the cluster needs 'byssus admin init'");
+      throw image.revision() == 0
+          ? new ByssusException(
+              ErrorCode.CONTROL_PLANE_UNAVAILABLE,
+              "this dispatcher has not received the cluster map yet")
+          : new ByssusException(
+              ErrorCode.CLUSTER_NOT_READY,
+              "the cluster is not initialised; run 'byssus admin init'");
     }
     if (image.format() < Formats.CLIENT_HEADERS) {
       throw new ByssusException(

@@ -44,13 +44,13 @@ public final class LogHost implements AutoCloseable {
   /**
    * The log.
    *
-   * @throws ByssusException CLUSTER_NOT_READY where there is none yet
+   * @throws ByssusException LOG_UNAVAILABLE if the log is not open yet
    */
   public Wal wal() {
     return wal.orElseThrow(
         () ->
             new ByssusException(
-                ErrorCode.CLUSTER_NOT_READY, "the cluster's log has not been created yet"));
+                ErrorCode.LOG_UNAVAILABLE, "this node has not opened the cluster's log yet"));
   }
 
   /** Stops taking records, and waits a few seconds for answers to those handed over. */
