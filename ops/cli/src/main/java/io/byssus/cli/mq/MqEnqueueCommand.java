@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
     name = "enqueue",
     description = {
       "Adds a change to a merge queue: a commit and its ancestors that are not yet"
-          + " on the target branch.",
+          + " on the branch.",
       "The commit must be in the queue's repository, so push it first. A change that is based on"
           + " another waiting change lands after that change. If you enqueue a branch again after"
           + " amending or rebasing it, the new change replaces the earlier one.",
