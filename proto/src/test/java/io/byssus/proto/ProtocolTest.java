@@ -42,6 +42,7 @@ import io.byssus.proto.internal.v1.ShardProto;
 import io.byssus.proto.internal.v1.SleepProto;
 import io.byssus.proto.internal.v1.SnapshotsProto;
 import io.byssus.proto.internal.v1.SubscriptionCursorProto;
+import io.byssus.proto.kv.v1.ConditionProto;
 import io.byssus.proto.kv.v1.KvProto;
 import io.byssus.proto.kv.v1.TailProto;
 import io.byssus.proto.log.v1.LogProto;
@@ -88,6 +89,7 @@ class ProtocolTest {
           ReplaceProto.getDescriptor(),
           LoadsProto.getDescriptor(),
           InternalLoadsProto.getDescriptor(),
+          ConditionProto.getDescriptor(),
           TailProto.getDescriptor(),
           BackupFileProto.getDescriptor(),
           SnapshotsProto.getDescriptor(),
