@@ -99,7 +99,7 @@ public final class Formats {
   public static final int SERVED_QUOTAS = 5;
 
   /** The highest format that this release reads, and writes once the cluster has reached it. */
-  public static final int HIGHEST = 5;
+  public static final int HIGHEST = 6;
 
   private Formats() {}
 
