@@ -35,7 +35,10 @@ final class SuggestTest {
       CREATE TABLE keyless (person_id int REFERENCES people (id));
       INSERT INTO people VALUES (1, NULL, NULL, 'hunter2', 'a'), (2, 1, NULL, 'hunter2', 'b');
       INSERT INTO "tag: #1" VALUES (7, 8), (8, 7);
-      INSERT INTO tagged VALUES (2, 8, 7)
+      INSERT INTO tagged VALUES (2, 8, 7);
+      INSERT INTO people (id, boss)
+        WITH RECURSIVE ids (id) AS (SELECT 3 UNION ALL SELECT id + 1 FROM ids WHERE id < 250)
+        SELECT id, 1 FROM ids
       """;
   private static final String DOCUMENT =
       """
@@ -124,6 +127,8 @@ final class SuggestTest {
         assertEquals(
             JSON.readTree(DOCUMENT.replace("people", view)),
             JSON.readTree(byssus(0, "views get " + view + " 2 --timeout 1m", "")));
+        var boss = JSON.readTree(byssus(0, "views get " + view + " 1 --timeout 1m", ""));
+        assertEquals(249, boss.get(view + "_by_boss").size());
       }
     } finally {
       System.clearProperty(PASSWORD_VARIABLE);

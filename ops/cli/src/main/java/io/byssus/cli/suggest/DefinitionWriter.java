@@ -48,9 +48,6 @@ final class DefinitionWriter {
       line(inner + (join.many() ? "many: %s" : "one: %s"), join.table().table());
       line(inner + "by: %s", String.join(", ", join.by()));
       line(inner + "references: %s", String.join(", ", join.references()));
-      if (join.many()) {
-        line(inner + "limit: " + join.limit());
-      }
       joins(inner, join.joins());
     }
   }

@@ -23,9 +23,6 @@ import java.util.stream.Stream;
  * reference it, and the other side of each many-to-many relation.
  */
 final class JoinPlanner {
-  /** Bounds the document of a row that very many rows reference. */
-  static final int MAX_ROWS = 100;
-
   /** Allows for a position and timestamps in a link table that has a key of its own. */
   private static final int MAX_LINK_ATTRIBUTES = 3;
 
@@ -127,7 +124,7 @@ final class JoinPlanner {
         "true",
         Optional.empty(),
         false,
-        many ? MAX_ROWS : ViewJoin.UNLIMITED,
+        ViewJoin.UNLIMITED,
         nested);
   }
 

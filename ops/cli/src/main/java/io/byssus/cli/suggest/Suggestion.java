@@ -128,8 +128,8 @@ final class Suggestion {
       notes.detail("the view " + view + " has no joins; add those that have no foreign key");
     } else if (joins.stream().anyMatch(ViewJoin::many)) {
       notes.detail(
-          "each list in the view %s has at most %d rows; change 'limit' for more"
-              .formatted(view, JoinPlanner.MAX_ROWS));
+          "the lists in the view %s are complete, and a document over 1 MiB becomes an error; remove the joins of very long lists, or set their 'limit'"
+              .formatted(view));
     }
   }
 
