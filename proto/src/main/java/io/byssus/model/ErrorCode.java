@@ -51,7 +51,9 @@ public enum ErrorCode {
   UNAUTHENTICATED(ErrorReason.UNAUTHENTICATED, Status.Code.UNAUTHENTICATED),
   PERMISSION_DENIED(ErrorReason.PERMISSION_DENIED, Status.Code.PERMISSION_DENIED),
   CHANGES_NOT_RETAINED(ErrorReason.CHANGES_NOT_RETAINED, Status.Code.FAILED_PRECONDITION),
-  CHANGES_LOST(ErrorReason.CHANGES_LOST, Status.Code.FAILED_PRECONDITION);
+  CHANGES_LOST(ErrorReason.CHANGES_LOST, Status.Code.FAILED_PRECONDITION),
+  RESULT_HELD(ErrorReason.RESULT_HELD, Status.Code.FAILED_PRECONDITION),
+  RESULT_TOO_OLD(ErrorReason.RESULT_TOO_OLD, Status.Code.FAILED_PRECONDITION);
 
   private static final Map<String, ErrorCode> BY_NAME =
       Stream.of(values()).collect(Collectors.toUnmodifiableMap(ErrorCode::name, code -> code));

@@ -1,9 +1,15 @@
 package io.byssus.runtime;
 
+import io.byssus.model.ResultConditions;
 import io.byssus.proto.definitions.v1.Freshness;
 import io.byssus.proto.definitions.v1.Generation;
+import io.byssus.proto.definitions.v1.InputFreshness;
+import io.byssus.proto.definitions.v1.InputFreshnessOrBuilder;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.internal.v1.FreshnessReport;
+import io.byssus.proto.internal.v1.FreshnessReportOrBuilder;
+import io.byssus.proto.kv.v1.ResultCondition;
+import io.byssus.proto.kv.v1.ResultCondition.Code;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
@@ -21,20 +27,68 @@ public final class FreshnessReports {
    * task that has restarted reports none.
    */
   public static FreshnessReport merge(FreshnessReport last, FreshnessReport next) {
-    return next.getAsOfMs() >= last.getAsOfMs() ? next : heldBy(last, next.getHeldBy());
+    return next.getAsOfMs() >= last.getAsOfMs() ? next : heldBy(last, condition(next));
   }
 
   /** A report in which all times have the same obstacle. */
-  public static FreshnessReport heldBy(FreshnessReport report, String obstacle) {
-    FreshnessReport.Builder held = report.toBuilder().setHeldBy(obstacle);
-    held.getInputsBuilderList().forEach(input -> input.setHeldBy(obstacle));
+  public static FreshnessReport heldBy(FreshnessReport report, ResultCondition obstacle) {
+    FreshnessReport.Builder held = hold(report.toBuilder().clearHeldBy(), obstacle);
+    held.getInputsBuilderList().forEach(input -> hold(input.clearHeldBy(), obstacle));
     return held.build();
   }
 
-  /** Describes the obstacle of a definition, also for those that read it. */
+  /**
+   * Sets a report's obstacle and its code, unless the report has one that is at least as severe.
+   */
+  public static FreshnessReport.Builder hold(
+      FreshnessReport.Builder report, ResultCondition obstacle) {
+    ResultCondition worse = ResultConditions.worse(condition(report), obstacle);
+    return report.setHeldBy(worse.getReason()).setHold(worse.getCode());
+  }
+
+  /** The same for an input. */
+  public static InputFreshness.Builder hold(
+      InputFreshness.Builder input, ResultCondition obstacle) {
+    ResultCondition worse = ResultConditions.worse(condition(input), obstacle);
+    return input.setHeldBy(worse.getReason()).setHold(worse.getCode());
+  }
+
+  /** A report's obstacle; {@link ResultConditions#NONE} if it has none. */
+  public static ResultCondition condition(FreshnessReportOrBuilder report) {
+    return condition(report.getHold(), report.getHeldBy());
+  }
+
+  /** The same for an input. */
+  public static ResultCondition condition(InputFreshnessOrBuilder input) {
+    return condition(input.getHold(), input.getHeldBy());
+  }
+
+  /** An obstacle without a code is {@code BEHIND}. */
+  private static ResultCondition condition(Code code, String reason) {
+    return reason.isEmpty()
+        ? ResultConditions.NONE
+        : ResultConditions.of(code == Code.CODE_UNSPECIFIED ? Code.BEHIND : code, reason);
+  }
+
+  /**
+   * The obstacle of a definition, worded also for those that read it.
+   *
+   * @param cause completes "KIND NAME is behind, because"; empty if there is no obstacle
+   */
+  public static ResultCondition obstacle(Code code, String kind, String name, String cause) {
+    if (cause.isEmpty()) {
+      return ResultConditions.NONE;
+    }
+    String state = ResultConditions.needsOperator(code) ? "holds the result" : "is behind";
+    return condition(
+        code,
+        "%s %s %s, because %s; see 'byssus describe %1$s %2$s'"
+            .formatted(kind, name, state, cause));
+  }
+
+  /** The text of an {@link #obstacle(Code, String, String, String)} that is {@code BEHIND}. */
   public static String obstacle(String kind, String name, String cause) {
-    return "%s %s is behind, because %s; see 'byssus describe %1$s %2$s'"
-        .formatted(kind, name, cause);
+    return obstacle(Code.BEHIND, kind, name, cause).getReason();
   }
 
   /** The freshness in a generation's status, also if a leader of release 4 has returned it. */

@@ -46,7 +46,7 @@ final class PlainJson {
   static JsonObject of(Message message, List<String> jsonFields) {
     JsonObject json = new JsonObject();
     for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
-      if (field.getName().equals(RESULT_AGE)) {
+      if (field.getName().equals(RESULT_AGE) || field.getName().equals("result_condition")) {
         continue;
       }
       Object value = message.getField(field);

@@ -1,5 +1,9 @@
 package io.byssus.tables;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.base.Enums;
+import io.byssus.proto.kv.v1.ResultCondition.Code;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,8 +45,21 @@ public record Probe(String id, List<Table> tables, boolean passive) {
    * @param heldBy why the probe is incomplete; empty if it is complete
    * @param positions the end of the database's log in each notation. A complete response has none
    *     if the source is not a SQL database.
+   * @param hold the kind of {@code heldBy}. Capture returns a code that needs an operator only
+   *     after it has read the log up to its end, so that a wait can fail with it
    */
-  public record Response(String id, String heldBy, List<String> positions) {}
+  public record Response(String id, String heldBy, List<String> positions, Code hold) {
+    /** Release 5 sends no code. */
+    @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+    static Response decode(JsonNode json) {
+      List<String> positions = new ArrayList<>();
+      json.required("positions").forEach(position -> positions.add(position.asText()));
+      Code hold =
+          Enums.getIfPresent(Code.class, json.path("hold").asText()).or(Code.CODE_UNSPECIFIED);
+      return new Response(
+          json.required("id").asText(), json.required("heldBy").asText(), positions, hold);
+    }
+  }
 
   /** The record that sends this probe to a source. */
   public ProducerRecord<byte[], byte[]> record(ChangeTopics source) {
@@ -51,12 +68,17 @@ public record Probe(String id, List<Table> tables, boolean passive) {
 
   /** The final response. */
   public Response complete(List<String> positions) {
-    return new Response(id, "", positions);
+    return new Response(id, "", positions, Code.CODE_UNSPECIFIED);
+  }
+
+  /** An interim response of a source that continues without an operator. */
+  public Response held(String reason) {
+    return held(Code.BEHIND, reason);
   }
 
   /** An interim response, which names the obstacle. */
-  public Response held(String reason) {
-    return new Response(id, reason, List.of());
+  public Response held(Code code, String reason) {
+    return new Response(id, reason, List.of(), code);
   }
 
   /**

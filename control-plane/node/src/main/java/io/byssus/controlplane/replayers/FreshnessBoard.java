@@ -11,6 +11,7 @@ import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.proto.internal.v1.HeartbeatResponse;
 import io.byssus.proto.internal.v1.NamespaceEntry;
 import io.byssus.proto.internal.v1.StoredDefinition;
+import io.byssus.proto.kv.v1.ResultCondition.Code;
 import io.byssus.runtime.FreshnessReports;
 import io.byssus.runtime.Meters;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -104,7 +105,8 @@ final class FreshnessBoard implements AutoCloseable {
     return Optional.of(
         FreshnessReports.heldBy(
             entry.report,
-            FreshnessReports.obstacle(definition.getKind(), definition.getName(), cause)));
+            FreshnessReports.obstacle(
+                Code.BEHIND, definition.getKind(), definition.getName(), cause)));
   }
 
   /** Adds the times of the namespaces to the response for a server. */

@@ -73,6 +73,7 @@ public final class ExitCodes {
           CLUSTER_NOT_READY,
           OVERLOADED,
           SHUTTING_DOWN,
+          RESULT_TOO_OLD,
           DEADLINE_PASSED ->
           UNAVAILABLE;
       case INDETERMINATE -> INDETERMINATE;
@@ -89,6 +90,7 @@ public final class ExitCodes {
           DEFINITION_FROZEN,
           CHANGES_NOT_RETAINED,
           CHANGES_LOST,
+          RESULT_HELD,
           NAMESPACE_READ_ONLY ->
           CONFLICT;
       case UNAUTHENTICATED, PERMISSION_DENIED -> DENIED;
