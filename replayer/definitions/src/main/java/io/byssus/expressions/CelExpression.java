@@ -24,6 +24,7 @@ import dev.cel.runtime.CelEvaluationException;
 import dev.cel.runtime.CelRuntime;
 import dev.cel.runtime.CelVariableResolver;
 import io.byssus.expressions.ColumnOverloads.Options;
+import io.byssus.model.ErrorValue;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.EnumSet;
@@ -86,6 +87,7 @@ public final class CelExpression {
   private final CelAbstractSyntaxTree syntax;
   private final CelRuntime.Program program;
   private final CostModel cost;
+  private final ErrorReads errors;
 
   /** The variable and its fields, if the expression is only that, as in {@code event.user}. */
   private final List<String> path;
@@ -123,6 +125,7 @@ public final class CelExpression {
       throw new IllegalArgumentException(reason(e), e);
     }
     cost = new CostModel(syntax);
+    errors = new ErrorReads(text, syntax.getExpr());
     path = path(syntax.getExpr());
   }
 
@@ -284,6 +287,8 @@ public final class CelExpression {
   /**
    * Evaluates it. An optional result is unwrapped; an empty one is null.
    *
+   * @throws ErrorValueException if it needs a value that is an {@link ErrorValue}. A result that is
+   *     a list or a map can still contain one
    * @throws MissingFieldException if it reads a field that is absent
    * @throws CostLimitException if it takes more than two million steps
    * @throws IllegalArgumentException if it fails otherwise
@@ -312,17 +317,20 @@ public final class CelExpression {
     Object value = path.isEmpty() ? null : variables;
     for (int i = 0; i < path.size(); i++) {
       value = value instanceof Map<?, ?> fields ? fields.get(path.get(i)) : null;
+      if (ErrorValue.is(value)) {
+        return null;
+      }
     }
     return value;
   }
 
   private Object interpret(Map<String, ?> variables, CostBudget budget) {
     CelVariableResolver resolver = name -> Optional.ofNullable(variables.get(name));
+    var reads = errors.listener(cost.isLinear() ? (node, value) -> {} : cost.charge(budget));
     try {
       Object value;
       try {
-        value =
-            cost.isLinear() ? program.eval(resolver) : program.trace(resolver, cost.charge(budget));
+        value = program.trace(resolver, reads);
       } finally {
         // The interpreter wraps the budget's exception, and "|| true" discards it.
         budget.spend(0);
@@ -333,6 +341,10 @@ public final class CelExpression {
     } catch (CostLimitException e) {
       throw new CostLimitException(text + ": " + e.getMessage());
     } catch (CelEvaluationException e) {
+      // Of several failures, CEL throws only one.
+      if (reads.failure().isPresent()) {
+        throw reads.failure().get();
+      }
       throw e.getErrorCode() == CelErrorCode.ATTRIBUTE_NOT_FOUND
           ? new MissingFieldException(text + ": " + reason(e) + kafkaHint(variables), e)
           : new IllegalArgumentException(text + ": " + reason(e), e);
@@ -367,14 +379,31 @@ public final class CelExpression {
    * the cost limit: it repeats the evaluation without that limit.
    */
   public boolean failsOnlyOnNull(Map<String, ?> variables) {
-    var trace = new FailureTrace(syntax.getExpr());
-    CelVariableResolver resolver = name -> Optional.ofNullable(variables.get(name));
+    return failsOnlyOn(variables, new FailureTrace(syntax.getExpr(), false));
+  }
+
+  /**
+   * Whether a failure of {@link #evaluate} or {@link #holds} is caused only by nulls and by absent
+   * fields or items. As in SQL, the result is then null, and a condition does not hold.
+   */
+  public boolean isNull(IllegalArgumentException failure, Map<String, ?> variables) {
+    return !(failure instanceof CostLimitException || failure instanceof ErrorValueException)
+        && failsOnlyOn(variables, new FailureTrace(syntax.getExpr(), true));
+  }
+
+  private boolean failsOnlyOn(Map<String, ?> variables, FailureTrace trace) {
+    var reads = errors.listener(trace);
     try {
-      program.trace(resolver, trace);
+      program.trace(name -> Optional.ofNullable(variables.get(name)), reads);
     } catch (CelEvaluationException expected) {
       // The trace has every failure.
     }
-    return trace.failedOnlyOnNull();
+    return reads.failure().isEmpty() && trace.failedOnlyOnNull();
+  }
+
+  /** The value that replaces the result after a failure. It quotes no value of a row. */
+  public ErrorValue errorValue(IllegalArgumentException failure) {
+    return errors.valueAfter(failure);
   }
 
   private boolean condition(Object value) {

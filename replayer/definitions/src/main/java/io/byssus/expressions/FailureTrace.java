@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 final class FailureTrace implements CelEvaluationListener {
   private static final Set<String> LOGICAL = Set.of("_&&_", "_||_");
 
+  private final boolean absentIsNull;
   private final Map<Long, CelExpr> parents = new HashMap<>();
   private final Map<Long, Object> values = new HashMap<>();
 
@@ -27,7 +28,11 @@ final class FailureTrace implements CelEvaluationListener {
   private boolean failedOnNull;
   private boolean failedOtherwise;
 
-  FailureTrace(CelExpr condition) {
+  /**
+   * @param absentIsNull whether a field or item that is absent counts as a null operand
+   */
+  FailureTrace(CelExpr condition, boolean absentIsNull) {
+    this.absentIsNull = absentIsNull;
     CelNavigableExpr.fromExpr(condition)
         .allNodes()
         .forEach(node -> node.parent().ifPresent(parent -> parents.put(node.id(), parent.expr())));
@@ -69,11 +74,27 @@ final class FailureTrace implements CelEvaluationListener {
   }
 
   private boolean hasNullOperand(CelExpr operation) {
+    if (absentIsNull && selectsAbsent(operation)) {
+      return true;
+    }
     boolean joins = operation.callOrDefault().function().equals("join");
     return operands(operation)
         .map(operand -> values.get(operand.id()))
         .flatMap(value -> joins && value instanceof List<?> list ? list.stream() : Stream.of(value))
         .anyMatch(NullValue.class::isInstance);
+  }
+
+  /**
+   * A selection from a map, or a whole number as the index of a list, fails for no other reason.
+   */
+  private boolean selectsAbsent(CelExpr operation) {
+    if (operation.getKind() != CelExpr.ExprKind.Kind.SELECT
+        && !operation.callOrDefault().function().equals("_[_]")) {
+      return false;
+    }
+    List<Object> operands = operands(operation).map(operand -> values.get(operand.id())).toList();
+    return operands.get(0) instanceof Map
+        || (operands.get(0) instanceof List && operands.get(operands.size() - 1) instanceof Long);
   }
 
   private static boolean isCondition(CelExpr operand, CelExpr operation) {
