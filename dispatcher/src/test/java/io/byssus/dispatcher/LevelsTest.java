@@ -105,6 +105,18 @@ class LevelsTest {
             });
     forgetViews();
     readInEveryWay(TestCluster.NAMESPACE, ReadOptions.getDefaultInstance());
+    assertEquals(Set.of(Consistency.SESSION), levels());
+    assertTrue(views().stream().allMatch(view -> view.getAtLeast() == 0));
+  }
+
+  @Test
+  void onlyAnExplicitEventualReadAdmitsAReplicaThatHasNotCaughtUp() {
+    readInEveryWay(TestCluster.NAMESPACE, ReadOptions.getDefaultInstance());
+    assertEquals(Set.of(Consistency.SESSION), levels());
+    forgetViews();
+    readInEveryWay(
+        TestCluster.NAMESPACE,
+        ReadOptions.newBuilder().setConsistency(Consistency.EVENTUAL).build());
     assertEquals(Set.of(Consistency.EVENTUAL), levels());
   }
 

@@ -74,6 +74,17 @@ class SharedReadsTest {
   }
 
   @Test
+  void noOtherReadSharesWithAnExplicitEventualRead() throws Exception {
+    begin(2, level(Consistency.EVENTUAL));
+    awaitArrived(2);
+    awaitCalls(1);
+    begin(1, session(written));
+    awaitCalls(2);
+    begin(1, eventual());
+    awaitCalls(3);
+  }
+
+  @Test
   void aLinearizableReadAsksForItself() throws Exception {
     begin(1, eventual());
     awaitCalls(1);
@@ -227,8 +238,9 @@ class SharedReadsTest {
     return answer.getRecord().getValue().toStringUtf8();
   }
 
+  /** The namespace's default. */
   private static ReadOptions eventual() {
-    return level(Consistency.EVENTUAL);
+    return ReadOptions.getDefaultInstance();
   }
 
   private static ReadOptions critical(Criticality criticality) {

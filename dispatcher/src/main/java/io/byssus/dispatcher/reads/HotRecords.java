@@ -21,7 +21,8 @@ import java.util.function.LongSupplier;
  *
  * <p>An answer counts as old as its replica said, and from the moment on at which the replica was
  * asked. Only what a replica promised by a barrier is good for BOUNDED; a SESSION read takes what
- * holds everything up to its position for sure; LINEARIZABLE takes nothing.
+ * holds everything up to its position for sure; LINEARIZABLE takes nothing. The answer to an
+ * explicit EVENTUAL read serves only such reads, because its replica may not have caught up.
  */
 final class HotRecords {
   /** The longest memory that a namespace can allow. */
@@ -42,9 +43,9 @@ final class HotRecords {
    * An answer.
    *
    * @param askedNanos when its replica was asked
-   * @param promised whether it is not older than it says, for sure
+   * @param level the level that was requested from the replica
    */
-  private record Answer(GetResponse response, long askedNanos, boolean promised) {}
+  private record Answer(GetResponse response, long askedNanos, Consistency level) {}
 
   /**
    * No answer yet.
@@ -99,7 +100,8 @@ final class HotRecords {
       return true;
     }
     return heldMs <= level.cacheMs()
-        && (level.consistency() != Consistency.BOUNDED || answer.promised)
+        && (level.consistency() != Consistency.BOUNDED || answer.level == Consistency.BOUNDED)
+        && (answer.level != Consistency.EVENTUAL || level.ofReplica() == Consistency.EVENTUAL)
         && ReadAges.suits(aged.getContext(), level, atLeast);
   }
 
@@ -110,8 +112,7 @@ final class HotRecords {
         || isExpired(response)) {
       return;
     }
-    answers.put(
-        question, new Answer(response, askedNanos, level.consistency() == Consistency.BOUNDED));
+    answers.put(question, new Answer(response, askedNanos, level.ofReplica()));
   }
 
   /** How many answers are held, about. */

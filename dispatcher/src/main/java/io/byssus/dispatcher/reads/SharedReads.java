@@ -30,13 +30,14 @@ import java.util.function.LongSupplier;
  * Lets reads of one record share a question that is under way, so that a record which everybody
  * asks for costs its replicas one read at a time.
  *
- * <p><b>Who shares.</b> EVENTUAL reads share with each other, BOUNDED reads with each other where
- * the one under way is at least as strict. A read that came when a question was under way already
- * counts its answer as older by the time in between, and asks for itself where that is too old. No
- * read shares a question that was put for a less critical one: servers may refuse that sooner. A
- * SESSION read waits for an EVENTUAL one that is under way, and asks for itself where the answer
- * does not hold its position for sure. LINEARIZABLE reads share nothing: an answer may have been
- * read before they began.
+ * <p><b>Who shares.</b> EVENTUAL reads share with each other if both or neither are explicit (see
+ * {@link ReadLevel#ofReplica}), BOUNDED reads with each other where the one under way is at least
+ * as strict. A read that came when a question was under way already counts its answer as older by
+ * the time in between, and asks for itself where that is too old. No read shares a question that
+ * was put for a less critical one: servers may refuse that sooner. A SESSION read waits for a
+ * default EVENTUAL one that is under way, and asks for itself where the answer does not hold its
+ * position for sure. LINEARIZABLE reads share nothing: an answer may have been read before they
+ * began.
  *
  * <p><b>Whose call it is.</b> The question belongs to nobody: it goes on until it ends or all who
  * wait for it have gone. Each waits no longer than its own deadline allows. The question ends with
@@ -74,7 +75,7 @@ final class SharedReads {
     Waiter waiter = new Waiter(question, level, atLeast, deadline, tools.nanoTime().getAsLong());
     switch (level.consistency()) {
       case EVENTUAL, BOUNDED -> {
-        Shared shared = new Shared(question, level.consistency());
+        Shared shared = new Shared(question, level.ofReplica());
         Flight underWay = flights.get(shared);
         if (underWay == null || !underWay.admits(waiter)) {
           Flight flight = new Flight(shared, waiter);
@@ -83,7 +84,7 @@ final class SharedReads {
         }
       }
       case SESSION -> {
-        Flight underWay = flights.get(new Shared(question, Consistency.EVENTUAL));
+        Flight underWay = flights.get(new Shared(question, Consistency.SESSION));
         if (underWay == null || !underWay.admits(waiter)) {
           waiter.askAlone();
         }

@@ -125,6 +125,17 @@ class HotRecordsTest {
   }
 
   @Test
+  void theAnswerToAnExplicitEventualReadServesOnlySuchReads() {
+    var explicit = new ReadLevel(Consistency.EVENTUAL, 0, 0, 1_000, Criticality.DEFAULT);
+    keep(explicit, 0);
+    assertTrue(find(explicit, 0).isPresent());
+    assertTrue(find(eventual(), 0).isEmpty());
+    assertTrue(find(session(), 0).isEmpty());
+    keep(eventual(), 0);
+    assertTrue(find(explicit, 0).isPresent());
+  }
+
+  @Test
   void aNamespaceThatAllowsNoMemoryGetsNone() {
     ReadLevel none =
         new ReadLevel(Consistency.EVENTUAL, 0, 0, 0, Criticality.CRITICALITY_UNSPECIFIED);
@@ -185,7 +196,7 @@ class HotRecordsTest {
 
   private static ReadLevel level(Consistency consistency, long maxStalenessMs) {
     return new ReadLevel(
-        consistency, maxStalenessMs, 0, 1_000, Criticality.CRITICALITY_UNSPECIFIED);
+        consistency, maxStalenessMs, 0, 1_000, Criticality.CRITICALITY_UNSPECIFIED, false);
   }
 
   private void pass(long ms) {

@@ -182,7 +182,8 @@ class SharedReadsModelTest {
           consistency == Consistency.BOUNDED ? 1 + random.nextInt(300) : 0,
           0,
           cacheMs,
-          Criticality.CRITICALITY_UNSPECIFIED);
+          Criticality.CRITICALITY_UNSPECIFIED,
+          random.nextInt(4) == 0);
     }
 
     private CompletableFuture<GetResponse> ask(

@@ -80,7 +80,7 @@ public final class ReplicaSeat {
    */
   public CompletableFuture<OptionalLong> ready(ShardView view, Fault fault) {
     if (fault != Fault.AGE_FROM_START) {
-      replica.checkWhole();
+      ReadViews.checkReadable(replica, view);
     }
     return replica
         .await(view.getAtLeast())

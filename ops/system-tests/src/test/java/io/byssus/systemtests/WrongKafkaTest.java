@@ -3,14 +3,17 @@ package io.byssus.systemtests;
 import static io.byssus.systemtests.RawClient.assertFails;
 import static io.byssus.systemtests.RawClient.key;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.byssus.client.Acknowledgement;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.ByssusClientException;
+import io.byssus.client.Consistency;
 import io.byssus.client.Key;
 import io.byssus.client.Namespace;
+import io.byssus.client.ReadOptions;
 import io.byssus.client.WriteOptions;
 import io.byssus.cluster.ClusterProcesses;
 import io.byssus.cluster.NodeRole;
@@ -121,7 +124,10 @@ final class WrongKafkaTest {
 
     Replicas.awaitHalted(cluster, shard -> true, "LOG_NOT_OURS");
     awaitWritesRefused();
-    assertStillReads();
+    // The reopened replicas cannot catch up, so they serve only explicit EVENTUAL reads.
+    assertReads(ReadOptions.defaults().withConsistency(Consistency.EVENTUAL));
+    ReadOptions soon = ReadOptions.defaults().withDeadline(Duration.ofSeconds(2));
+    assertThrows(ByssusClientException.class, () -> assertReads(soon));
     try (Topics topics = new Topics(cluster.kafka())) {
       assertEquals(Set.of(), topics.names(), "nobody created the log anew");
     }
@@ -241,9 +247,14 @@ final class WrongKafkaTest {
 
   /** In a new session, because replicas may lack the last writes before Kafka was killed. */
   private void assertStillReads() {
+    assertReads(ReadOptions.defaults());
+  }
+
+  private void assertReads(ReadOptions options) {
     try (ByssusClient reader = cluster.client().build()) {
       for (int i = 0; i < RECORDS; i++) {
-        assertEquals(value(i), reader.namespace(name).get(record(i)).orElseThrow().valueUtf8());
+        assertEquals(
+            value(i), reader.namespace(name).get(record(i), options).orElseThrow().valueUtf8());
       }
     }
   }

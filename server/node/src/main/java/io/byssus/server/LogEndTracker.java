@@ -18,7 +18,7 @@ final class LogEndTracker {
   private final ArrayDeque<Answer> ahead = new ArrayDeque<>();
   private final long openedNanos;
   private volatile boolean whole;
-  private boolean seenAtEnd;
+  private volatile boolean seenAtEnd;
   private volatile long atEndNanos;
   private long lastEndOffset;
   private long nextOffset;
@@ -71,7 +71,7 @@ final class LogEndTracker {
   }
 
   /** Whether it was at the log's end since it was opened. */
-  synchronized boolean seenAtEnd() {
+  boolean seenAtEnd() {
     return seenAtEnd;
   }
 

@@ -48,7 +48,7 @@ final class ReadViews {
    * Checks that a replica may return records for this view.
    *
    * @throws ByssusException REPLICA_HALTED if it has halted and the view does not allow that;
-   *     SHARD_NOT_HERE if it is being opened or built
+   *     SHARD_NOT_HERE if it is being opened or built, or has not caught up for a SESSION read
    */
   static void checkReadable(Replica replica, ShardView view) {
     replica.checkWhole();
@@ -57,6 +57,10 @@ final class ReadViews {
       throw new ByssusException(
           ErrorCode.REPLICA_HALTED,
           "the replica of shard " + replica.shard() + " has halted: " + reason.get());
+    }
+    // The stronger levels wait for a barrier instead.
+    if (view.getConsistency() == Consistency.SESSION) {
+      replica.checkCaughtUp();
     }
   }
 

@@ -143,7 +143,7 @@ final class RecordReads {
       Optional<Shard> shard = replica.shardIfOpen();
       if (asked.contains(replica.shard())
           && shard.isPresent()
-          && replica.isWhole()
+          && replica.hasCaughtUp()
           && replica.haltReason().isEmpty()) {
         size(shard.get(), request)
             .ifPresent(

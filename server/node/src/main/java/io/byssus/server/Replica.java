@@ -25,7 +25,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A halted replica returns records only if the read allows it: its data may be arbitrarily old.
  * A replica that is being built returns none before it has reached the end of the log, because it
- * would report the remaining records as absent.
+ * would report the remaining records as absent. A reopened replica has lost its unflushed writes,
+ * so until it has caught up once it returns records only to explicit EVENTUAL reads.
  */
 final class Replica implements ReplayTarget {
   private static final Logger log = LoggerFactory.getLogger(Replica.class);
@@ -219,13 +220,38 @@ final class Replica implements ReplayTarget {
           ErrorCode.REPLICA_HALTED,
           "the replica of shard " + number + " halted before it was fully built: " + why.get());
     }
-    long left = logEnd.lagRecords();
     throw new ByssusException(
         ErrorCode.SHARD_NOT_HERE,
         "the replica of shard "
             + number
             + " is being built and serves reads once it has caught up: "
-            + (left == 0 ? "the log end is not known yet" : left + " records to go"));
+            + backlog());
+  }
+
+  /** Whether the replica has been at the log's end since it was opened. */
+  boolean hasCaughtUp() {
+    return isWhole() && logEnd.seenAtEnd();
+  }
+
+  /**
+   * Checks that a {@linkplain #checkWhole whole} replica {@link #hasCaughtUp}.
+   *
+   * @throws ByssusException REPLICA_HALTED or SHARD_NOT_HERE
+   */
+  void checkCaughtUp() {
+    if (logEnd.seenAtEnd()) {
+      return;
+    }
+    Optional<String> halted = haltReason();
+    throw new ByssusException(
+        halted.isPresent() ? ErrorCode.REPLICA_HALTED : ErrorCode.SHARD_NOT_HERE,
+        "the replica of shard %d has not caught up since it was reopened, so it serves only reads that request the level EVENTUAL: %s"
+            .formatted(number, halted.orElseGet(this::backlog)));
+  }
+
+  private String backlog() {
+    long left = logEnd.lagRecords();
+    return left == 0 ? "the log end is not known yet" : left + " records to go";
   }
 
   /** The shard, where it is open. */

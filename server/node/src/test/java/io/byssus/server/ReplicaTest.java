@@ -10,6 +10,8 @@ import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.Position;
 import io.byssus.proto.admin.v1.ReplicaState;
+import io.byssus.proto.internal.v1.ShardView;
+import io.byssus.proto.kv.v1.Consistency;
 import io.byssus.proto.log.v1.IncarnationStart;
 import io.byssus.proto.log.v1.LogRecord;
 import io.byssus.storage.NodeStorage;
@@ -218,6 +220,33 @@ class ReplicaTest {
     replica.logEnd(1, nanos.get());
     assertEquals(0, replica.ageMillis());
     assertEquals(ReplicaState.CAUGHT_UP, replica.state());
+  }
+
+  @Test
+  void aReopenedReplicaServesOnlyEventualReadsUntilItHasCaughtUpOnce() {
+    ShardView session = ShardView.newBuilder().setConsistency(Consistency.SESSION).build();
+    openShard();
+    replica.logEnd(0, nanos.get());
+    restartAfter(Duration.ofSeconds(1));
+    ReadViews.checkReadable(
+        replica, ShardView.newBuilder().setConsistency(Consistency.EVENTUAL).build());
+    assertEquals(ErrorCode.SHARD_NOT_HERE, refusal(session));
+    replica.logEnd(1, nanos.get());
+    assertEquals(ErrorCode.SHARD_NOT_HERE, refusal(session));
+    applyStart();
+    ReadViews.checkReadable(replica, session);
+    // A later outage of the log does not end the reads.
+    pass(Duration.ofHours(1));
+    ReadViews.checkReadable(replica, session);
+
+    restartAfter(Duration.ofSeconds(1));
+    replica.halted(HaltReason.STORAGE_FAILED, "no space");
+    assertEquals(
+        ErrorCode.REPLICA_HALTED, refusal(session.toBuilder().setAllowHalted(true).build()));
+  }
+
+  private ErrorCode refusal(ShardView view) {
+    return assertThrows(ByssusException.class, () -> ReadViews.checkReadable(replica, view)).code();
   }
 
   @Test

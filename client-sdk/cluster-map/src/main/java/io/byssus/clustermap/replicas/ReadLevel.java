@@ -20,13 +20,25 @@ import java.util.Optional;
  * @param maxStalenessMs with BOUNDED: how stale the answer may be
  * @param maxAgeMs with EVENTUAL: how old the answer may be by its own account; 0: any age
  * @param cacheMs how old a dispatcher's own memory of an answer may be; 0: none is kept
+ * @param explicit whether the caller chose the level, instead of the namespace's default
  */
 public record ReadLevel(
     Consistency consistency,
     long maxStalenessMs,
     long maxAgeMs,
     long cacheMs,
-    Criticality criticality) {
+    Criticality criticality,
+    boolean explicit) {
+
+  /** A level that the caller chose. */
+  public ReadLevel(
+      Consistency consistency,
+      long maxStalenessMs,
+      long maxAgeMs,
+      long cacheMs,
+      Criticality criticality) {
+    this(consistency, maxStalenessMs, maxAgeMs, cacheMs, criticality, true);
+  }
 
   /** What a read of a namespace asks for. */
   public static ReadLevel of(ReadOptions options, NamespaceEntry namespace) {
@@ -47,7 +59,16 @@ public record ReadLevel(
         level == Consistency.BOUNDED ? staleness : 0,
         maxAge,
         defaults.getCacheMs(),
-        options.getCriticality());
+        options.getCriticality(),
+        given);
+  }
+
+  /**
+   * The level that is requested from a replica. EVENTUAL admits a reopened replica that has not
+   * caught up, so a read that is EVENTUAL only by default requests SESSION, without a position.
+   */
+  public Consistency ofReplica() {
+    return consistency == Consistency.EVENTUAL && !explicit ? Consistency.SESSION : consistency;
   }
 
   /**
@@ -71,7 +92,7 @@ public record ReadLevel(
     return ShardView.newBuilder()
         .setShard(shard)
         .setAtLeast(atLeast)
-        .setConsistency(consistency)
+        .setConsistency(ofReplica())
         .setMaxStalenessMs(maxStalenessMs)
         .setCriticality(criticality)
         .build();
@@ -79,7 +100,7 @@ public record ReadLevel(
 
   /** The same level with another criticality. */
   public ReadLevel withCriticality(Criticality other) {
-    return new ReadLevel(consistency, maxStalenessMs, maxAgeMs, cacheMs, other);
+    return new ReadLevel(consistency, maxStalenessMs, maxAgeMs, cacheMs, other, explicit);
   }
 
   /** Whether a replica that cannot answer now may be able to in a moment. */

@@ -10,6 +10,7 @@ import io.byssus.client.Namespace;
 import io.byssus.client.ReadOptions;
 import io.byssus.client.ScanAll;
 import io.byssus.client.ScanAllCursor;
+import io.byssus.client.Session;
 import io.byssus.client.StoredRecord;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.expressions.JsonValues;
@@ -68,7 +69,7 @@ final class ViewDocuments implements SourceRows, ChangeWindow, AutoCloseable {
     scan =
         namespace.scanAll(
             ScanAll.defaults().withParallelism(1),
-            ReadOptions.defaults().withConsistency(Consistency.EVENTUAL));
+            ReadOptions.defaults().withConsistency(Consistency.SESSION).withSession(new Session()));
     reader = new TopicReader(kafka, CLIENT_ID);
   }
 

@@ -9,6 +9,7 @@ import io.byssus.client.NamespaceNotFoundException;
 import io.byssus.client.ReadOptions;
 import io.byssus.client.ScanAll;
 import io.byssus.client.ScanAllCursor;
+import io.byssus.client.Session;
 import io.byssus.client.StoredRecord;
 import io.byssus.model.Limits;
 import io.byssus.sinks.TargetCopy;
@@ -28,6 +29,10 @@ final class NamespaceMirror implements TargetCopy {
   private static final long USUAL_BYTES = 2L << 20;
 
   private final Namespace namespace;
+
+  /** Unlike EVENTUAL, this excludes a reopened replica that has not caught up. */
+  private final ReadOptions caughtUp =
+      ReadOptions.defaults().withConsistency(Consistency.SESSION).withSession(new Session());
 
   /** How many records are asked for at a time: fewer of large ones. */
   private int keysAtATime = FIRST_KEYS;
@@ -50,8 +55,7 @@ final class NamespaceMirror implements TargetCopy {
   @Override
   public void read(Collection<RowKey> keys, boolean exact, BiConsumer<RowKey, ByteString> rows) {
     ReadOptions options =
-        ReadOptions.defaults()
-            .withConsistency(exact ? Consistency.LINEARIZABLE : Consistency.EVENTUAL);
+        exact ? ReadOptions.defaults().withConsistency(Consistency.LINEARIZABLE) : caughtUp;
     List<Key> left = keys.stream().map(k -> Key.of(k.partitionKey(), k.sortKey())).toList();
     try {
       while (!left.isEmpty()) {
@@ -75,8 +79,7 @@ final class NamespaceMirror implements TargetCopy {
   @Override
   public List<RowKey> nextKeys() {
     if (scan == null) {
-      ReadOptions options = ReadOptions.defaults().withConsistency(Consistency.EVENTUAL);
-      scan = namespace.scanAll(ScanAll.defaults().withParallelism(1), options);
+      scan = namespace.scanAll(ScanAll.defaults().withParallelism(1), caughtUp);
     }
     List<RowKey> keys = new ArrayList<>();
     try {
