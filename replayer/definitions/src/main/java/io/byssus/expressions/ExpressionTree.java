@@ -1,9 +1,11 @@
 package io.byssus.expressions;
 
 import com.google.protobuf.NullValue;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -18,6 +20,13 @@ public final class ExpressionTree {
    */
   public ExpressionTree(Map<String, Object> fields, Function<String, CelExpression> compiler) {
     this.root = mapLeaves(fields, text -> compiler.apply((String) text));
+  }
+
+  /** The fields of a variable that the leaves name. */
+  public Set<String> fields(String variable) {
+    Set<String> names = new HashSet<>();
+    mapLeaves(root, leaf -> names.addAll(new FieldPaths((CelExpression) leaf, variable).fields()));
+    return names;
   }
 
   /**

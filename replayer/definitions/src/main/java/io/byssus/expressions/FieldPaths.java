@@ -29,6 +29,11 @@ public final class FieldPaths {
     return named;
   }
 
+  /** The variable's own fields among the {@link #named} ones. */
+  public Set<String> fields() {
+    return named.stream().map(path -> path.get(0)).collect(Collectors.toSet());
+  }
+
   /** The values that it uses with all of their fields. */
   public Set<List<String>> whole() {
     return whole;

@@ -2,10 +2,12 @@ package io.byssus.sinks;
 
 import io.byssus.tables.ColumnUse;
 import io.byssus.tables.LoggedRow;
+import io.byssus.tables.MissingColumns;
 import io.byssus.tables.TableName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
@@ -26,10 +28,15 @@ final class BatchCarrier {
     this.atCuts = Map.copyOf(atCuts);
   }
 
-  /** Reads the records of a partition. */
+  /** Reads the records of a partition. A reader of cuts is held by those, and skips none. */
   PartitionBatch read(TablePartition from, List<ConsumerRecord<byte[], byte[]>> records) {
     ColumnUse use = atCuts.get(from.table());
-    return PartitionBatch.of(records, value -> use == null ? value : LoggedRow.overlay(value, use));
+    if (use != null) {
+      return PartitionBatch.of(records, value -> LoggedRow.overlay(value, use));
+    }
+    Set<String> named = target.namedColumns(from.table());
+    return PartitionBatch.of(
+        records.stream().filter(one -> !MissingColumns.holds(one.headers(), named)).toList());
   }
 
   /** How many batches of a partition may be carried at a time. */

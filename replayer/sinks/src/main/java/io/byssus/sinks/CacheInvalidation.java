@@ -3,10 +3,12 @@ package io.byssus.sinks;
 import io.byssus.clustermap.Threads;
 import io.byssus.definitions.family.TakeOverRequiredException;
 import io.byssus.tables.KeyExpression;
+import io.byssus.tables.TableName;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
@@ -27,6 +29,7 @@ public final class CacheInvalidation implements SinkTarget {
 
   private final Cache cache;
   private final KeyExpression name;
+  private final Set<String> columns;
   private final Duration fillTime;
   private final ScheduledExecutorService threads = Threads.scheduler("sink-cache", THREADS);
 
@@ -54,6 +57,7 @@ public final class CacheInvalidation implements SinkTarget {
   public CacheInvalidation(Cache cache, KeyExpression name, Duration fillTime) {
     this.cache = cache;
     this.name = name;
+    this.columns = name.columns();
     this.fillTime = fillTime;
   }
 
@@ -129,6 +133,11 @@ public final class CacheInvalidation implements SinkTarget {
   @Override
   public CompletableFuture<Void> sweep(TablePartition from, Sweep sweep) {
     return CompletableFuture.completedFuture(null);
+  }
+
+  @Override
+  public Set<String> namedColumns(TableName table) {
+    return columns;
   }
 
   @Override

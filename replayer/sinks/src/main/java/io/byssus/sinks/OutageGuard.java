@@ -7,6 +7,7 @@ import static java.util.stream.Collectors.toSet;
 
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.RowKey;
+import io.byssus.tables.TableName;
 import io.byssus.tables.TableRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -220,6 +221,11 @@ record OutageGuard(
   @Override
   public int batchesAtATime() {
     return target.batchesAtATime();
+  }
+
+  @Override
+  public Set<String> namedColumns(TableName table) {
+    return target.namedColumns(table);
   }
 
   @Override

@@ -40,6 +40,11 @@ public interface RowTargetSpec extends TargetSpec {
   SinkTarget writer(
       SinkGeneration sink, SinkInput input, TopicHistory history, OffsetBackup offsets);
 
+  /** The columns from which the target computes the name of a row. */
+  default Set<String> keyColumns() {
+    return Set.of();
+  }
+
   /** The name of the status part that reports a problem from {@link SinkTarget#serve}. */
   String servingPart();
 

@@ -5,6 +5,7 @@ import io.byssus.runtime.kafka.Topics;
 import io.byssus.sinks.tracking.ExpiringCopy;
 import io.byssus.sinks.tracking.TrackerPlan;
 import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.ColumnUse;
 import io.byssus.tables.DerivedTable;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableInput;
@@ -76,7 +77,8 @@ public record SinkInput(ChangeTopics topics, int generation, Optional<TrackerPla
             .flatMap(table -> topics.partitions(input.topics.topic(table.table())).stream())
             .toList();
     return new GenerationFlow(
-        GenerationFlow.wholeRows(tables),
+        GenerationFlow.using(
+            tables, new ColumnUse(((RowTargetSpec) spec.target()).keyColumns(), true)),
         input.copy.map(copy -> copy.stage(topics)).stream().toList(),
         partitions.isEmpty() ? List.of() : List.of(new Stage(names.group(), partitions)));
   }

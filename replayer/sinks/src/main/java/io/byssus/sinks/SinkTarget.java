@@ -49,6 +49,11 @@ public interface SinkTarget extends AutoCloseable {
     return "";
   }
 
+  /** The columns of a captured table without which it cannot write a row. */
+  default Set<String> namedColumns(TableName table) {
+    return Set.of();
+  }
+
   /** How many batches of a partition may be with it at a time, in no order. */
   default int batchesAtATime() {
     return 1;

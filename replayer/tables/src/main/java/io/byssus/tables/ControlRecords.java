@@ -28,6 +28,10 @@ public final class ControlRecords {
   /** A field of a change whose row was read from the table, after a later commit had changed it. */
   public static final String REREAD = "reread";
 
+  /** The text of the watermark at which capture has stopped reading a table. */
+  public static final String INTERRUPTED =
+      "the table cannot be read; a snapshot will replace the changes from here on";
+
   static final String END_OF_SNAPSHOT = "end-of-snapshot";
   static final String TRUNCATED = "truncated";
   static final String WATERMARK = "watermark";

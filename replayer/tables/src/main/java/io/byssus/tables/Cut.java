@@ -47,6 +47,11 @@ public record Cut(Map<String, List<Long>> offsets, Map<String, StaleColumns> sta
     return stale.getOrDefault(topic, StaleColumns.NONE).all();
   }
 
+  /** The columns that a reader names, and that a table no longer has. */
+  public Set<String> missing(String topic, ColumnUse use) {
+    return stale.getOrDefault(topic, StaleColumns.NONE).missingFor(use);
+  }
+
   /** Returns a request for a source's topic of probes, or for a view's topic of marks. */
   public static ProducerRecord<byte[], byte[]> request(String recipient, Set<String> topics) {
     return new ProducerRecord<>(

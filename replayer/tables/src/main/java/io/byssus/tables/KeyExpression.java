@@ -14,10 +14,13 @@ import dev.cel.common.types.MapType;
 import dev.cel.common.types.SimpleType;
 import dev.cel.runtime.CelEvaluationException;
 import dev.cel.runtime.Program;
+import io.byssus.expressions.CelExpression;
+import io.byssus.expressions.FieldPaths;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Makes the name of a row in another system, by an expression in CEL such as {@code 'order:' +
@@ -39,6 +42,7 @@ public final class KeyExpression {
   private static final JsonFactory JSON = new JsonFactory();
 
   private final Program program;
+  private final String text;
   private final boolean usesRowKey;
 
   /**
@@ -47,12 +51,19 @@ public final class KeyExpression {
    * @throws IllegalArgumentException where it is none, or makes no text; says why and where
    */
   public KeyExpression(String text) {
+    this.text = text;
     usesRowKey = text.contains(PARTITION_KEY) || text.contains(SORT_KEY);
     try {
       program = CEL.createProgram(CEL.compile(text).getAst());
     } catch (CelValidationException | CelEvaluationException e) {
       throw new IllegalArgumentException(e.getMessage(), e);
     }
+  }
+
+  /** The key columns that it names. */
+  public Set<String> columns() {
+    var expression = new CelExpression(text, List.of("key", "table", "database"));
+    return new FieldPaths(expression, "key").fields();
   }
 
   /**

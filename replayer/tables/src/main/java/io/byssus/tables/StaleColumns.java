@@ -1,5 +1,7 @@
 package io.byssus.tables;
 
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import com.google.common.collect.Sets;
 import java.util.Collection;
 import java.util.Collections;
@@ -12,14 +14,30 @@ import java.util.function.Predicate;
  * @param all whether any value may differ, and rows may be missing or obsolete
  * @param added new columns, which some rows lack
  * @param changed columns that were dropped or may have other values
+ * @param missing columns that the table no longer has, which no snapshot corrects
  */
-public record StaleColumns(boolean all, Set<String> added, Set<String> changed) {
+public record StaleColumns(
+    boolean all,
+    Set<String> added,
+    Set<String> changed,
+    @JsonSetter(nulls = Nulls.AS_EMPTY) Set<String> missing) {
   public static final StaleColumns NONE = new StaleColumns(false, Set.of(), Set.of());
   public static final StaleColumns ALL = new StaleColumns(true, Set.of(), Set.of());
 
   public StaleColumns {
     added = all ? Set.of() : Set.copyOf(added);
     changed = all ? Set.of() : Set.copyOf(changed);
+    missing = all ? Set.of() : Set.copyOf(missing);
+  }
+
+  /** Without missing columns. */
+  public StaleColumns(boolean all, Set<String> added, Set<String> changed) {
+    this(all, added, changed, Set.of());
+  }
+
+  /** Adds columns that the table no longer has. */
+  public StaleColumns without(Set<String> columns) {
+    return then(new StaleColumns(false, Set.of(), Set.of(), columns));
   }
 
   /** Compares two lists of columns. {@code kept} is called for those that both have. */
@@ -38,7 +56,8 @@ public record StaleColumns(boolean all, Set<String> added, Set<String> changed) 
         : new StaleColumns(
             all || later.all,
             Sets.union(added, later.added),
-            Sets.union(changed, Sets.difference(later.changed, added)));
+            Sets.union(changed, Sets.difference(later.changed, added)),
+            Sets.union(missing, later.missing));
   }
 
   /** The added and the changed columns. */
@@ -46,10 +65,16 @@ public record StaleColumns(boolean all, Set<String> added, Set<String> changed) 
     return Sets.union(added, changed);
   }
 
-  /** Whether a reader must wait for the snapshot. Whole rows gain a new column one by one. */
+  /** The missing columns that a reader names. A reader of whole rows follows the table. */
+  public Set<String> missingFor(ColumnUse use) {
+    return Sets.intersection(missing, use.named());
+  }
+
+  /** Whether a reader must wait. Whole rows gain a new column one by one. */
   public boolean holds(ColumnUse use) {
     return all
         || (use.wholeRows() && !changed.isEmpty())
-        || !Collections.disjoint(names(), use.named());
+        || !Collections.disjoint(names(), use.named())
+        || !missingFor(use).isEmpty();
   }
 }

@@ -3,6 +3,7 @@ package io.byssus.changes.database;
 import io.byssus.tables.LoggedRow;
 import io.byssus.tables.TableName;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.connect.source.SourceRecord;
 
 /** A record of a {@link ChangeStream} with one changed row, or one row of a streamed copy. */
@@ -27,6 +28,7 @@ public final class RowChange extends SourceRecord {
   private final long millis;
   private boolean reread;
   private LoggedRow logged;
+  private Set<String> lacking = Set.of();
 
   /**
    * Creates a change.
@@ -62,6 +64,17 @@ public final class RowChange extends SourceRecord {
     reread = later;
     logged = loggedRow;
     return this;
+  }
+
+  /** Sets {@link #lacking()}, and returns this change. */
+  public RowChange lacking(Set<String> columns) {
+    lacking = columns;
+    return this;
+  }
+
+  /** The columns that the table's last {@link ColumnNotice} has, and that it lacked here. */
+  public Set<String> lacking() {
+    return lacking;
   }
 
   /** The row according to the log, if {@link #row} may be newer; otherwise null. */

@@ -1,15 +1,10 @@
 package io.byssus.changes.hiding;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.byssus.changes.database.ColumnNotice.Columns;
+import io.byssus.changes.database.CompressedJson;
 import io.byssus.clustermap.health.DefinitionHealth;
 import io.byssus.tables.TableName;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -18,9 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.zip.GZIPInputStream;
-import java.util.zip.GZIPOutputStream;
-import org.apache.kafka.connect.errors.ConnectException;
 
 /**
  * The stored state of a {@link HiddenColumnGuard}. Column names are in lower case.
@@ -36,8 +28,6 @@ record ColumnHistory(
           + " again when capture has caught up";
 
   private static final String FIELD = "history";
-  private static final ObjectMapper JSON =
-      new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
   /**
    * A table as the stream last reported it.
@@ -56,6 +46,11 @@ record ColumnHistory(
     /** The columns whose values the definition does not hide. */
     List<String> visible() {
       return present().stream().filter(c -> !hidden.contains(c)).toList();
+    }
+
+    /** The visible columns that may contain hidden values. */
+    List<String> doubtful() {
+      return visible().stream().filter(doubts::containsKey).toList();
     }
 
     /** The columns that have not been dropped. */
@@ -148,7 +143,7 @@ record ColumnHistory(
      * @param named whether 'tables' has the table without a wildcard
      */
     Optional<String> obstacle(boolean named) {
-      List<String> doubtful = visible().stream().filter(doubts::containsKey).toList();
+      List<String> doubtful = doubtful();
       if (doubtful.isEmpty()) {
         return Optional.empty();
       }
@@ -192,23 +187,11 @@ record ColumnHistory(
   }
 
   static ColumnHistory of(Map<String, ?> offset) {
-    byte[] bytes = Base64.getDecoder().decode((String) offset.get(FIELD));
-    try (var in = new GZIPInputStream(new ByteArrayInputStream(bytes))) {
-      return JSON.readValue(in, ColumnHistory.class);
-    } catch (IOException e) {
-      throw new ConnectException(
-          "the change source's saved Kafka Connect offset has an unreadable field: " + FIELD, e);
-    }
+    return CompressedJson.read(offset, FIELD, ColumnHistory.class);
   }
 
-  /** Returns a Kafka Connect offset. It is compressed, because it must fit in one record. */
+  /** Returns a Kafka Connect offset. */
   Map<String, ?> toOffset() {
-    var bytes = new ByteArrayOutputStream();
-    try (var out = new GZIPOutputStream(bytes)) {
-      JSON.writeValue(out, this);
-    } catch (IOException e) {
-      throw new ConnectException("failed to encode the history of hidden columns", e);
-    }
-    return Map.of(FIELD, Base64.getEncoder().encodeToString(bytes.toByteArray()));
+    return CompressedJson.offset(FIELD, this);
   }
 }

@@ -364,6 +364,11 @@ public final class HiddenColumnGuard {
     return obstacle(name);
   }
 
+  /** The columns for which a table is withheld, in lower case. */
+  public List<String> doubtful(TableName name) {
+    return tables.containsKey(name) ? tables.get(name).doubtful() : List.of();
+  }
+
   /** The withheld tables, with the reasons. */
   public Map<TableName, String> withheld() {
     return withheld(tables.keySet());

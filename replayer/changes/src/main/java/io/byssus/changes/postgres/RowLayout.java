@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Writes rows as JSON, given the output texts of a list of columns. */
 final class RowLayout {
@@ -27,6 +28,8 @@ final class RowLayout {
 
   /** The captured generated columns whose texts are not supplied. */
   private final List<String> absent;
+
+  private final Set<String> lacking;
 
   /**
    * Creates a layout.
@@ -48,10 +51,21 @@ final class RowLayout {
             .map(Column::name)
             .filter(name -> !names.contains(name) && !selection.leavesOut(table.name(), name))
             .toList();
+    lacking =
+        table.columns().stream()
+            .filter(column -> !column.generated() && !names.contains(column.name()))
+            .map(Column::name)
+            .filter(name -> !selection.leavesOut(table.name(), name))
+            .collect(Collectors.toUnmodifiableSet());
     for (String name : table.keyNames()) {
       int i = names.indexOf(name);
       key.add(new Field(i, new SerializedString(name), columns.get(i).type(), false));
     }
+  }
+
+  /** The columns of the table's definition that its rows did not have under this layout. */
+  Set<String> lacking() {
+    return lacking;
   }
 
   /** The texts of the key; null if one is missing. */

@@ -199,7 +199,8 @@ final class WalFollower implements AutoCloseable {
                 change.before(),
                 position,
                 millis)
-            .reread(completed.later(), completed.logged()));
+            .reread(completed.later(), completed.logged())
+            .lacking(change.layout().lacking()));
     return change.row().columns() == null ? 0 : change.row().columns().length;
   }
 

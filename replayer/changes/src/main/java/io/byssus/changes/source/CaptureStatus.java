@@ -59,6 +59,7 @@ final class CaptureStatus {
   private final Map<TableName, String> restarting = new ConcurrentHashMap<>();
   private final Map<TableName, String> suspects = new ConcurrentHashMap<>();
   private final Set<TableName> existing = ConcurrentHashMap.newKeySet();
+  private final Set<TableName> gone = ConcurrentHashMap.newKeySet();
   private volatile boolean checked;
   private volatile List<String> warnings = List.of();
   private volatile List<String> streamWarnings = List.of();
@@ -120,6 +121,7 @@ final class CaptureStatus {
     warnings = List.copyOf(database.warnings());
     existing.addAll(database.tables().values());
     existing.retainAll(Set.copyOf(database.tables().values()));
+    gone.clear();
     checked = true;
   }
 
@@ -132,9 +134,16 @@ final class CaptureStatus {
   void exists(TableName table, boolean exists) {
     if (exists) {
       existing.add(table);
+      gone.remove(table);
     } else {
       existing.remove(table);
+      gone.add(table);
     }
+  }
+
+  /** Whether a table is known not to exist. One that the user may not list can still exist. */
+  boolean isGone(TableName table) {
+    return gone.contains(table);
   }
 
   /** The selected tables that exist, as far as the check and the stream have reported them. */
@@ -240,10 +249,9 @@ final class CaptureStatus {
     return leftOut.containsKey(table);
   }
 
-  /** Whether a table is left out, unless it is withheld: those count as empty on purpose. */
-  boolean isUncapturable(TableName table) {
-    String why = leftOut.get(table);
-    return why != null && !why.contains(DefinitionHealth.WITHHELD);
+  /** Whether a table is left out because it may contain hidden values. */
+  boolean isWithheld(TableName table) {
+    return leftOut.getOrDefault(table, "").contains(DefinitionHealth.WITHHELD);
   }
 
   /** Some rows of a table cannot be captured. */

@@ -73,6 +73,7 @@ public final class ChangeSourceTask extends SourceTask {
   private MissedChanges missed;
   private TableEvents tables;
   private WithheldTables withheld;
+  private TableHolds holds;
   private ConnectionGuard guard;
   private Map<String, ?> stream;
   private Map<String, ?> position;
@@ -113,7 +114,7 @@ public final class ChangeSourceTask extends SourceTask {
               all.putAll(settings);
               return clients.consumer(prefix + "keys", all);
             });
-    out = new TopicRecords(topics, status);
+    out = new TopicRecords(topics, status, table -> holds.columns().missing(table));
     stream = ChangeStream.partition(config);
     requests = new RequestReader(clients, kafka, topics.requests());
     probes = new ProbeReader(clients.consumer(names.probes(), kafka), topics.probes());
@@ -156,6 +157,8 @@ public final class ChangeSourceTask extends SourceTask {
           .ifPresent(this::abandonPosition);
     }
     withheld.start(database, position != null);
+    var columns = new CapturedColumns(stream, context.offsetStorageReader()::offset);
+    holds = new TableHolds(status, withheld.guard(), columns);
     status.found(database);
     progress = new CopyProgress(position == null ? Map.of() : position);
     owing = position != null && position.containsKey(OWED_ENDS);
@@ -185,9 +188,7 @@ public final class ChangeSourceTask extends SourceTask {
             ChangeSourceConfig.rate(config),
             clock::millis,
             this::mark);
-    tables =
-        new TableEvents(
-            server, out, copies, status, clock, withheld, missed, database.leftOut().keySet());
+    tables = new TableEvents(server, out, copies, due, status, clock, withheld, missed, holds);
     snapshots =
         new SourceSnapshots(
             changes, due, out, status, server::unloggedTables, this::mark, System::nanoTime);
@@ -195,9 +196,15 @@ public final class ChangeSourceTask extends SourceTask {
     due.restoreStale();
     responder =
         new ProbeResponder(
-            changes, due, status, topics::requestsEnd, requests::position, System::nanoTime);
-    freshness = new SelfProbes(changes, due, status, topics, clock::millis);
-    cuts = new CutPlanner(changes, topics, due::stale, status::isUncapturable, System::nanoTime);
+            changes, due, holds, topics::requestsEnd, requests::position, System::nanoTime);
+    freshness = new SelfProbes(changes, due, status, holds, topics, clock::millis);
+    cuts =
+        new CutPlanner(
+            changes,
+            topics,
+            table -> due.stale(table).without(columns.missing(table)),
+            holds::isUnreadable,
+            System::nanoTime);
   }
 
   private void abandonPosition(String obstacle) {
@@ -223,7 +230,7 @@ public final class ChangeSourceTask extends SourceTask {
     requests.poll().forEach(this::add);
     if (isFollowing()) {
       cuts.begin().ifPresent(cut -> out.cut(cut, at(position), records));
-      tables.emptyLeftOut(at(position), records);
+      tables.resume(topics::tables, at(position), records);
       copies.open(at(position), records);
     }
     List<SourceRecord> captured;
@@ -254,6 +261,7 @@ public final class ChangeSourceTask extends SourceTask {
       idle.update(records, arrived, progress.isLoading() || snapshots.isWaiting());
     }
     withheld.save(records);
+    holds.columns().save().ifPresent(state -> out.position(state, records));
     TopicRecords.extend(stream, missed.fields(progress.fields()), records);
     ended = isFollowing() && !progress.isLoading();
     status.follow(changes, server.name());
@@ -391,6 +399,7 @@ public final class ChangeSourceTask extends SourceTask {
       database.leftOut().forEach(status::leftOut);
     }
     tables.started(found, topics.tables(), at(position), records);
+    tables.resume(topics::tables, at(position), records);
     snapshots.loaded(at(position), records);
   }
 }

@@ -99,7 +99,7 @@ final class CutPlanner {
    * Creates the planner of one stream.
    *
    * @param stale returns what a topic lacks until a snapshot has ended
-   * @param uncapturable whether a table exists, but its topic was emptied
+   * @param uncapturable whether no row of a table can be read
    */
   CutPlanner(
       ChangeStream stream,

@@ -3,9 +3,11 @@ package io.byssus.changes.source;
 import io.byssus.changes.database.ChangeStream;
 import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.LogEnd;
+import io.byssus.proto.kv.v1.ResultCondition.Code;
 import io.byssus.tables.Probe;
 import io.byssus.tables.Probe.Response;
 import io.byssus.tables.TableName;
+import io.byssus.tables.flow.HeldTables;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -34,7 +36,7 @@ final class ProbeResponder {
 
   private final ChangeStream stream;
   private final DueCopies due;
-  private final CaptureStatus status;
+  private final TableHolds holds;
   private final LongSupplier requestsEnd;
   private final LongSupplier requestsRead;
   private final LongSupplier nanos;
@@ -72,13 +74,13 @@ final class ProbeResponder {
   ProbeResponder(
       ChangeStream stream,
       DueCopies due,
-      CaptureStatus status,
+      TableHolds holds,
       LongSupplier requestsEnd,
       LongSupplier requestsRead,
       LongSupplier nanos) {
     this.stream = stream;
     this.due = due;
-    this.status = status;
+    this.holds = holds;
     this.requestsEnd = requestsEnd;
     this.requestsRead = requestsRead;
     this.nanos = nanos;
@@ -156,12 +158,13 @@ final class ProbeResponder {
     if (unconfirmed.isPresent()) {
       return unconfirmed.map(one.probe::held);
     }
-    Optional<TableName> leftOut = tables.stream().filter(status::isLeftOut).findFirst();
-    if (leftOut.isPresent()) {
-      // The table needs another snapshot if it is captured again.
+    Optional<Response> held =
+        one.probe.tables().stream().flatMap(table -> hold(one, table).stream()).findFirst();
+    if (held.isPresent()) {
+      // The table needs another snapshot once it is corrected.
       one.unsettled = null;
       one.requests = -1;
-      return leftOut.map(table -> one.probe.held("it cannot capture the table " + table));
+      return held;
     }
     if (one.unsettled == null) {
       if (tables.stream().anyMatch(stream::isSkipping)) {
@@ -191,6 +194,28 @@ final class ProbeResponder {
         table -> stale.contains(table) && (unread || due.hasBefore(table, one.requests)));
   }
 
+  /** Returns a hold that needs a person. It has no code if a correction may be on its way. */
+  private Optional<Response> hold(Pending one, Probe.Table table) {
+    TableName name = table.name();
+    return holds
+        .cause(table)
+        .map(
+            code -> {
+              String reason = HeldTables.reason(code, name, holds.missing(table));
+              boolean certain = one.reportDue && !one.probe.passive() && isSettled(name);
+              return certain ? one.probe.held(code, reason) : one.probe.held(reason);
+            });
+  }
+
+  private boolean isSettled(TableName table) {
+    try {
+      return !stream.isSkipping(table) && stream.unreportedDdl(List.of(table)).isEmpty();
+    } catch (DatabaseException e) {
+      log.debug("Failed to query the database's catalog", e);
+      return false;
+    }
+  }
+
   private List<TableName> stale(Probe probe) {
     return probe.tables().stream()
         .filter(table -> due.stale(table.name()).holds(table.use()))
@@ -203,6 +228,8 @@ final class ProbeResponder {
     return tables.stream()
         .filter(waits)
         .findFirst()
-        .map(table -> probe.held(Probe.REREADING + " of the table " + table + " again"));
+        .map(
+            table ->
+                probe.held(Code.REREADING, HeldTables.reason(Code.REREADING, table, Set.of())));
   }
 }

@@ -1,9 +1,11 @@
 package io.byssus.changes.source;
 
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.byssus.changes.database.ChangeStream;
 import io.byssus.proto.internal.v1.FreshnessReport;
 import io.byssus.proto.internal.v1.HeldTable;
+import io.byssus.proto.kv.v1.ResultCondition.Code;
 import io.byssus.runtime.FreshnessReports;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ColumnUse;
@@ -35,6 +37,7 @@ final class SelfProbes {
   private final ChangeStream stream;
   private final DueCopies due;
   private final CaptureStatus status;
+  private final TableHolds holds;
   private final TableTopics topics;
   private final LongSupplier millis;
 
@@ -58,11 +61,13 @@ final class SelfProbes {
       ChangeStream stream,
       DueCopies due,
       CaptureStatus status,
+      TableHolds holds,
       TableTopics topics,
       LongSupplier millis) {
     this.stream = stream;
     this.due = due;
     this.status = status;
+    this.holds = holds;
     this.topics = topics;
     this.millis = millis;
   }
@@ -111,9 +116,11 @@ final class SelfProbes {
   }
 
   private void startProbes(long nowMs) {
+    // Only a person can complete these.
+    open.values().removeIf(one -> one.table().flatMap(holds::cause).isPresent());
     start(Optional.empty(), nowMs);
     for (Map.Entry<TableName, HeldTable> table : held.entrySet()) {
-      if (open.size() < MAX_OPEN_PROBES && !table.getValue().getLeftOut()) {
+      if (open.size() < MAX_OPEN_PROBES && isRereading(table.getValue())) {
         var use = new ColumnUse(due.stale(table.getKey()).added(), true);
         start(Optional.of(new Probe.Table(table.getKey(), use)), nowMs);
       }
@@ -161,21 +168,38 @@ final class SelfProbes {
   }
 
   private Optional<HeldTable> hold(TableName table) {
-    boolean leftOut = status.isLeftOut(table);
-    StaleColumns stale = leftOut || stream.isSkipping(table) ? StaleColumns.ALL : due.stale(table);
-    if (stale.equals(StaleColumns.NONE)) {
+    Optional<Code> cause = holds.cause(table);
+    StaleColumns stale =
+        cause.isPresent() || stream.isSkipping(table) ? StaleColumns.ALL : due.stale(table);
+    Set<String> missing = holds.columns().missing(table);
+    if (stale.equals(StaleColumns.NONE) && missing.isEmpty()) {
       return Optional.empty();
     }
+    HeldTable before = held.getOrDefault(table, HeldTable.getDefaultInstance());
+    long tableMs = before.getLeftOut() || isRereading(before) ? before.getAsOfMs() : asOfMs;
+    Map<String, Long> earlier = before.getMissingColumnsMap();
+    // A column that has returned is outdated until its snapshot ends.
+    long staleMs =
+        Maps.filterKeys(earlier, column -> !missing.contains(column)).values().stream()
+            .reduce(tableMs, Math::min);
     return Optional.of(
         HeldTable.newBuilder()
             .setDatabase(table.database())
             .setTable(table.table())
-            .setAsOfMs(held.containsKey(table) ? held.get(table).getAsOfMs() : asOfMs)
+            .setAsOfMs(staleMs)
             .setAllColumns(stale.all())
             .addAllAddedColumns(stale.added())
             .addAllChangedColumns(stale.changed())
-            .setLeftOut(leftOut)
+            .setLeftOut(cause.isPresent())
+            .setCause(cause.orElse(Code.CODE_UNSPECIFIED))
+            .putAllMissingColumns(Maps.toMap(missing, one -> earlier.getOrDefault(one, tableMs)))
             .build());
+  }
+
+  private static boolean isRereading(HeldTable table) {
+    return !table.getLeftOut()
+        && (table.getAllColumns()
+            || table.getAddedColumnsCount() + table.getChangedColumnsCount() > 0);
   }
 
   /** Frequent cascades can leave a table stale at every moment, although it keeps up. */

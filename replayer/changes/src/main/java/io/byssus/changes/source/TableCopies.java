@@ -227,7 +227,8 @@ final class TableCopies implements AutoCloseable {
       missingTables++;
       // The stream reports the end of a table whose definition it still has.
       if (!database.isKnown(table)) {
-        out.gone(table, position, records);
+        status.exists(table, copy != null);
+        out.interrupted(table, true, position, records);
         out.watermarkOfUncaptured(table, current.request(), position, records);
       }
       log.info(

@@ -15,63 +15,84 @@ import java.time.Clock;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.source.SourceRecord;
 
 /**
- * Writes what a stream reports about tables: changed rows, and notices. A table that cannot be
- * captured is emptied, so that its old rows are not served. Not thread-safe.
+ * Writes what a stream reports about tables: changed rows, and notices. A table that cannot be read
+ * keeps its rows; see {@link TableHolds}. Not thread-safe.
  */
 final class TableEvents {
   private final Database server;
   private final TopicRecords out;
   private final TableCopies copies;
+  private final DueCopies due;
   private final CaptureStatus status;
   private final Clock clock;
   private final WithheldTables withheld;
   private final MissedChanges missed;
-  private final Set<TableName> toEmpty;
+  private final TableHolds holds;
+  private boolean resumed;
   private final Map<TableName, RowFormat> formats = new HashMap<>();
 
-  /**
-   * Creates the writer of one stream.
-   *
-   * @param leftOut the tables that cannot be captured at the start; they may have old rows
-   */
+  /** Creates the writer of one stream. */
   TableEvents(
       Database server,
       TopicRecords out,
       TableCopies copies,
+      DueCopies due,
       CaptureStatus status,
       Clock clock,
       WithheldTables withheld,
       MissedChanges missed,
-      Set<TableName> leftOut) {
+      TableHolds holds) {
     this.server = server;
     this.out = out;
     this.copies = copies;
+    this.due = due;
     this.status = status;
     this.clock = clock;
     this.withheld = withheld;
     this.missed = missed;
-    toEmpty = new HashSet<>(leftOut);
-  }
-
-  /** Empties the tables that were left out at the start; only the first call has an effect. */
-  void emptyLeftOut(Position position, List<SourceRecord> records) {
-    toEmpty.stream().filter(status::isLeftOut).forEach(t -> out.gone(t, position, records));
-    toEmpty.clear();
-    withheld.takeSkipped().forEach(table -> out.gone(table, position, records));
+    this.holds = holds;
   }
 
   /**
-   * Requests the tables of a new stream, and empties those that were dropped among skipped changes.
+   * Reports the tables that have a topic, and cannot be read at the start. Only the first call has
+   * an effect.
+   */
+  void resume(Supplier<Set<TableName>> withTopics, Position position, List<SourceRecord> records) {
+    if (resumed) {
+      return;
+    }
+    resumed = true;
+    List<TableName> shadows = withheld.takeSkipped();
+    for (TableName table : shadows) {
+      out.truncated(table, 0, position, records);
+      out.interrupted(table, true, position, records);
+    }
+    Set<TableName> earlier = Sets.difference(withTopics.get(), Set.copyOf(shadows));
+    Set<TableName> unlisted = Sets.difference(earlier, status.selectedTables());
+    if (!unlisted.isEmpty()) {
+      server.dropped(unlisted).forEach(table -> status.exists(table, false));
+    }
+    earlier.stream()
+        .filter(table -> holds.cause(table).isPresent())
+        .forEach(table -> interrupt(table, position, records));
+  }
+
+  private void interrupt(TableName table, Position position, List<SourceRecord> records) {
+    out.interrupted(table, due.isSuspect(table), position, records);
+  }
+
+  /**
+   * Requests the tables of a new stream.
    *
    * @param earlier the tables that have a topic
    */
@@ -89,9 +110,6 @@ final class TableEvents {
             .toList(),
         position,
         records);
-    server
-        .dropped(Sets.difference(earlier, Set.copyOf(found)))
-        .forEach(table -> out.gone(table, position, records));
   }
 
   /**
@@ -112,7 +130,8 @@ final class TableEvents {
   void change(RowChange change, Position position, List<SourceRecord> records) {
     copies.passed(change.position());
     if (!status.isLeftOut(change.table())) {
-      add(Change.of(change, clock.millis(), copies::schemaDigest), position, records);
+      Change written = Change.of(change, clock.millis(), copies::schemaDigest);
+      add(written, change.lacking(), position, records);
     }
   }
 
@@ -136,6 +155,7 @@ final class TableEvents {
               format.row(key, value.getStruct("after")),
               new Change.Source(table, logged, source.getInt64("ts_ms")),
               value.getInt64("ts_ms")),
+          Set.of(),
           position,
           records);
     } catch (KafkaException e) {
@@ -155,8 +175,9 @@ final class TableEvents {
     return format;
   }
 
-  private void add(Change change, Position position, List<SourceRecord> records) {
-    out.row(change, position, records);
+  private void add(
+      Change change, Set<String> lacking, Position position, List<SourceRecord> records) {
+    out.row(change, lacking, position, records);
     if (!change.source().snapshot()) {
       status.timed(change.source().millis(), change.millis());
     }
@@ -180,7 +201,7 @@ final class TableEvents {
         status.forget(table);
         status.exists(table, false);
         withheld.guard().gone(table);
-        out.gone(table, position, records);
+        interrupt(table, position, records);
       }
       case REDEFINED -> redefined(table, notice.stale(), notice.reason(), position, records);
       case ALTERED -> {
@@ -203,14 +224,15 @@ final class TableEvents {
     return !status.isLeftOut(table) && out.hasTopic(table);
   }
 
-  /** Withholds or releases a table, if its columns require that. */
+  /** Records the columns of a table, and withholds or releases tables if those require that. */
   void columns(ColumnNotice notice, Position position, List<SourceRecord> records) {
-    withheld
-        .guard()
-        .apply(notice.table(), notice.event())
-        .forEach(
-            table ->
-                redefined(table, StaleColumns.ALL, "its columns have changed", position, records));
+    List<TableName> affected = withheld.guard().apply(notice.table(), notice.event());
+    if (notice.event() instanceof ColumnNotice.Columns columns) {
+      boolean isWithheld = withheld.guard().obstacle(notice.table()).isPresent();
+      holds.columns().define(notice.table(), columns.names(), isWithheld);
+    }
+    affected.forEach(
+        table -> redefined(table, StaleColumns.ALL, "its columns have changed", position, records));
   }
 
   private void redefined(
@@ -226,8 +248,9 @@ final class TableEvents {
     status.forget(table);
     if (obstacle.isPresent()) {
       status.leftOut(table, obstacle.get());
-      out.gone(table, position, records);
+      interrupt(table, position, records);
     } else {
+      holds.columns().released(table);
       copies.suspect(table, lacking, reason, false, position, records);
     }
   }

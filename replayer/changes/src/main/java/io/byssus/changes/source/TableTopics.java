@@ -80,26 +80,13 @@ class TableTopics implements AutoCloseable {
     return partitions;
   }
 
-  /** The tables that have a topic, also by an earlier task; without those that were forgotten. */
+  /** The tables that have a topic, also by an earlier task. */
   Set<TableName> tables() {
     if (tables == null) {
       tables = new HashSet<>(created.keySet());
       kafka.names().forEach(topic -> names.table(topic).ifPresent(tables::add));
     }
     return Set.copyOf(tables);
-  }
-
-  /** Whether a table has a topic, even if the table was forgotten. */
-  boolean exists(TableName table) {
-    return kafka.names().stream().anyMatch(topic -> names.table(topic).equals(Optional.of(table)));
-  }
-
-  /** Takes note that there is no such table any more; its topic stays. */
-  void forget(TableName table) {
-    created.remove(table);
-    if (tables != null) {
-      tables.remove(table);
-    }
   }
 
   /** The name of the change source. */

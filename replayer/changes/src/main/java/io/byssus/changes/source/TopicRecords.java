@@ -1,9 +1,11 @@
 package io.byssus.changes.source;
 
+import com.google.common.collect.Sets;
 import io.byssus.model.Limits;
 import io.byssus.tables.CaptureJson;
 import io.byssus.tables.ControlRecords;
 import io.byssus.tables.Cut;
+import io.byssus.tables.MissingColumns;
 import io.byssus.tables.Probe;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.SnapshotRequest;
@@ -16,6 +18,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.source.SourceRecord;
@@ -32,9 +36,12 @@ final class TopicRecords {
 
   private final TableTopics topics;
   private final CaptureStatus status;
+  private final Function<TableName, Set<String>> missing;
   private Position reported;
 
-  TopicRecords(TableTopics topics, CaptureStatus status) {
+  /** {@code missing} returns the columns that a table had earlier, and no longer has. */
+  TopicRecords(TableTopics topics, CaptureStatus status, Function<TableName, Set<String>> missing) {
+    this.missing = missing;
     this.topics = topics;
     this.status = status;
   }
@@ -46,6 +53,11 @@ final class TopicRecords {
    * @return how many bytes the change has
    */
   int row(Change change, Position position, List<SourceRecord> records) {
+    return row(change, Set.of(), position, records);
+  }
+
+  /** The same for a row that lacks columns which no notice has reported as missing yet. */
+  int row(Change change, Set<String> lacking, Position position, List<SourceRecord> records) {
     TableName table = change.source().table();
     RowKey rowKey = change.row().key();
     if (rowKey.bytes() > Limits.MAX_KEY_BYTES) {
@@ -58,9 +70,10 @@ final class TopicRecords {
     int partition = rowKey.partition(topics.partitions());
     byte[] json = change.row().keyJson();
     byte[] value = change.json();
-    records.add(record(topic, partition, json, value, position));
+    Set<String> absent = Sets.union(missing.apply(table), lacking);
+    records.add(marked(record(topic, partition, json, value, position), absent));
     if (change.row().columns() == null && change.source().logged() == null) {
-      records.add(record(topic, partition, json, null, position));
+      records.add(marked(record(topic, partition, json, null, position), absent));
     }
     return value.length;
   }
@@ -104,15 +117,18 @@ final class TopicRecords {
   }
 
   /**
-   * Adds to every partition that there is no such table any more: it was emptied, and no snapshot
-   * of it is to come.
+   * Adds to every partition that the table cannot be read. Its rows stay.
+   *
+   * @param abandonsSnapshot whether readers may be waiting for the end of a snapshot
    */
-  void gone(TableName table, Position position, List<SourceRecord> records) {
-    if (topics.tables().contains(table)) {
-      truncated(table, 0, position, records);
-      var begin = Collections.nCopies(topics.partitions(), 0L);
-      endOfSnapshot(table, begin, List.of(), "", position, records);
-      topics.forget(table);
+  void interrupted(
+      TableName table, boolean abandonsSnapshot, Position position, List<SourceRecord> records) {
+    if (hasTopic(table)) {
+      watermark(table, ControlRecords.INTERRUPTED, position, records);
+      if (abandonsSnapshot) {
+        var begin = Collections.nCopies(topics.partitions(), 0L);
+        endOfSnapshot(table, begin, List.of(), "", position, records);
+      }
     }
   }
 
@@ -122,7 +138,7 @@ final class TopicRecords {
     // A table that is left out must not get a topic: sinks would wait for its snapshot.
     if (topics.tables().contains(table)) {
       byte[] value = ControlRecords.truncated(commitMillis);
-      records.addAll(everywhere(table, ControlRecords.truncated(), p -> value, position));
+      records.addAll(sweep(table, ControlRecords.truncated(), p -> value, position));
     }
   }
 
@@ -130,7 +146,7 @@ final class TopicRecords {
    * Adds to every partition that a snapshot has ended.
    *
    * @param begin where each partition ended when it began
-   * @param schemaDigest empty if the table is gone
+   * @param schemaDigest empty if the snapshot was abandoned
    */
   void endOfSnapshot(
       TableName table,
@@ -140,7 +156,7 @@ final class TopicRecords {
       Position position,
       List<SourceRecord> records) {
     records.addAll(
-        everywhere(
+        sweep(
             table,
             ControlRecords.endOfSnapshotKey(partitionKeys),
             p -> ControlRecords.endOfSnapshot(begin.get(p), partitionKeys, schemaDigest),
@@ -157,7 +173,7 @@ final class TopicRecords {
       List<SourceRecord> records) {
     List<String> columns = stale.names().stream().sorted().toList();
     records.addAll(
-        everywhere(
+        sweep(
             table,
             ControlRecords.endOfSnapshotKey(List.of()),
             p -> ControlRecords.endOfMigration(begin.get(p), columns, schemaDigest),
@@ -173,12 +189,8 @@ final class TopicRecords {
   /** Adds the watermark of a request, if any, for a table that is left out or gone. */
   void watermarkOfUncaptured(
       TableName table, SnapshotRequest request, Position position, List<SourceRecord> records) {
-    if (!request.watermark().isEmpty() && topics.exists(table)) {
-      boolean forgotten = !topics.tables().contains(table);
+    if (!request.watermark().isEmpty() && hasTopic(table)) {
       watermark(table, request.watermark(), position, records);
-      if (forgotten) {
-        topics.forget(table);
-      }
     }
   }
 
@@ -211,7 +223,10 @@ final class TopicRecords {
   }
 
   private static SourceRecord copy(SourceRecord r, Position position) {
-    return record(r.topic(), r.kafkaPartition(), (byte[]) r.key(), (byte[]) r.value(), position);
+    SourceRecord copy =
+        record(r.topic(), r.kafkaPartition(), (byte[]) r.key(), (byte[]) r.value(), position);
+    r.headers().forEach(copy.headers()::add);
+    return copy;
   }
 
   /** Adds a request for a snapshot of a table, with a key of {@link RequestReader}. */
@@ -228,6 +243,21 @@ final class TopicRecords {
   void request(SnapshotRequest request, String key, Position position, List<SourceRecord> records) {
     byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
     records.add(record(topics.requests(), 0, bytes, request.toJson(), position));
+  }
+
+  /** A control record that removes rows, which a reader that has skipped rows must skip too. */
+  private List<SourceRecord> sweep(
+      TableName table, byte[] key, IntFunction<byte[]> value, Position position) {
+    List<SourceRecord> records = everywhere(table, key, value, position);
+    records.forEach(record -> marked(record, missing.apply(table)));
+    return records;
+  }
+
+  private static SourceRecord marked(SourceRecord record, Set<String> missing) {
+    if (!missing.isEmpty()) {
+      record.headers().addString(MissingColumns.HEADER, MissingColumns.text(missing));
+    }
+    return record;
   }
 
   private List<SourceRecord> everywhere(

@@ -23,11 +23,15 @@ final class TopicMirror {
   /** As in the store, rows are identified by the values of their keys, not the column names. */
   private final Map<List<String>, Row> rows = new HashMap<>();
 
+  private boolean held;
+
+  /** The current rows; none while the table is held. */
   Collection<Row> rows() {
-    return rows.values();
+    return held ? List.of() : rows.values();
   }
 
   void apply(Capture.Written record) {
+    held = record.leavesHeld(held);
     JsonNode key = parse(record.key());
     JsonNode value = parse(record.value() == null ? "{}" : record.value());
     switch (key.path("byssus").asText()) {

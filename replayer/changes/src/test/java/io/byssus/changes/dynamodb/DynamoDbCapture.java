@@ -47,6 +47,7 @@ public final class DynamoDbCapture implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
   final Capture capture;
+  boolean held;
   final List<JsonNode> changes = new ArrayList<>();
   Observer observer = (table, key, row) -> {};
   private final Map<String, Map<String, Row>> mirrors = new HashMap<>();
@@ -89,6 +90,7 @@ public final class DynamoDbCapture implements AutoCloseable {
 
   private void apply(Capture.Written record) throws IOException {
     String table = record.table().table();
+    held = record.leavesHeld(held);
     Map<String, Row> rows = mirrors.computeIfAbsent(table, name -> new HashMap<>());
     JsonNode value = JSON.readTree(record.value() == null ? "{}" : record.value());
     switch (value.path("byssus").asText()) {

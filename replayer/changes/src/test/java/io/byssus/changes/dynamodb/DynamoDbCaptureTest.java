@@ -247,12 +247,12 @@ class DynamoDbCaptureTest {
   }
 
   @Test
-  void aTableWithoutAUsableStreamIsEmptiedUntilItHasOne() throws Exception {
+  void aTableWithoutAUsableStreamKeepsItsRowsUntilItHasOne() throws Exception {
     load();
     server.disableStream("items");
     put(2, "b");
-    awaitValues();
-    assertTrue(source.errors().contains("enable DynamoDB Streams"), source.errors());
+    source.until(() -> source.errors().contains("enable DynamoDB Streams"));
+    awaitValues("a");
     server.enableStream("items", "KEYS_ONLY");
     source.until(() -> source.errors().contains("view type KEYS_ONLY"));
     server.enableStream("items", "NEW_IMAGE");
@@ -279,15 +279,16 @@ class DynamoDbCaptureTest {
     awaitValues("b");
     source.catchUp("items");
     assertEquals("d", source.changes.get(source.changes.size() - 1).get("op").asText());
-    assertEquals(2, source.snapshots("items"), "emptying the table would count as a third");
+    assertEquals(2, source.snapshots("items"));
   }
 
   @Test
-  void aTableThatIsDeletedWhileNoTaskRunsIsEmptiedAndCapturedAgainLater() throws Exception {
+  void aTableThatIsDeletedWhileNoTaskRunsKeepsItsRowsAndIsCapturedAgainLater() throws Exception {
     load();
     source.capture.stopTask();
     server.deleteTable("items");
-    awaitValues();
+    source.until(() -> source.held);
+    awaitValues("a");
     server.createTable("items", "id:N", "v:S");
     put(2, "b");
     awaitValues("b");

@@ -63,6 +63,7 @@ final class Mirrors implements AutoCloseable {
   BiConsumer<Written, String> onRow = (record, json) -> {};
   volatile int format = Formats.HIGHEST;
 
+  private final Map<String, Boolean> held = new HashMap<>();
   private final ChangeSourceSpec spec;
   private final ClusterClients.Registration cluster;
   private final Map<TableName, Map<RowKey, Stored>> tables = new HashMap<>();
@@ -154,8 +155,13 @@ final class Mirrors implements AutoCloseable {
     return row.replaceAll("([^, ]{40})[^, ]+", "$1...");
   }
 
-  /** The JSON of a mirror's rows, sorted. */
+  /** The JSON of a mirror's rows, sorted; none while the table is held. */
   List<String> rows(String table) {
+    return held.getOrDefault(table, false) ? List.of() : kept(table);
+  }
+
+  /** As {@link #rows}, also while the table is held. */
+  List<String> kept(String table) {
     return mirror(TableName.parse(table)).values().stream().map(Stored::json).sorted().toList();
   }
 
@@ -235,6 +241,7 @@ final class Mirrors implements AutoCloseable {
 
   private void apply(Written record) {
     records.add(record);
+    held.compute(record.table().toString(), (_, was) -> record.leavesHeld(was != null && was));
     if (apply(record, value -> value, mirror(record.table())) instanceof TableRecord.Written row) {
       onRow.accept(record, row.row().toStringUtf8());
     }

@@ -15,6 +15,7 @@ import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.tables.CaptureJson;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.ControlRecords;
 import io.byssus.tables.Cut;
 import io.byssus.tables.Probe;
 import io.byssus.tables.SnapshotRequest;
@@ -57,6 +58,14 @@ public final class Capture implements AutoCloseable {
     /** Whether it ends a snapshot. */
     public boolean isEnd() {
       return key.contains("end-of-snapshot");
+    }
+
+    /** Whether its table is held afterwards: from an interruption until a snapshot has ended. */
+    public boolean leavesHeld(boolean held) {
+      if (isEnd() && value.contains(ControlRecords.SCHEMA_DIGEST)) {
+        return false;
+      }
+      return held || (key.contains("watermark") && value.contains(ControlRecords.INTERRUPTED));
     }
   }
 

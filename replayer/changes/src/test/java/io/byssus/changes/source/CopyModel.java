@@ -226,7 +226,7 @@ final class CopyModel {
   private final class Task implements ModelStream {
     private final TableTopics topics = new ModelTopics(TABLE, () -> topicEnd);
     private final CaptureStatus status = CaptureStatus.start("model");
-    private final TopicRecords out = new TopicRecords(topics, status);
+    private final TopicRecords out = new TopicRecords(topics, status, any -> Set.of());
     private final CopyProgress progress = new CopyProgress(offsets.getOrDefault(STREAM, Map.of()));
     private final DueCopies due = new DueCopies(() -> nanos, progress);
     private final TableCopies copies;
@@ -260,7 +260,9 @@ final class CopyModel {
       }
       LongSupplier end =
           () -> omitted.contains(CopyRule.PROBE_AWAITS_REQUESTS) ? nextRequest : requests.size();
-      responder = new ProbeResponder(this, due, status, end, () -> nextRequest, () -> nanos);
+      responder =
+          new ProbeResponder(
+              this, due, ModelTopics.holds(status), end, () -> nextRequest, () -> nanos);
       cuts.start(this, topics, due);
     }
 

@@ -216,8 +216,12 @@ class HiddenColumnsTest {
       held = false;
       awaitCuts(true, () -> held);
       execute(next);
-      awaitCuts(next.startsWith("DROP") ? List.of(1, 9, 8, 0) : List.of(1, 9, 8), () -> counts);
+      awaitCuts(List.of(1, 9, 8), () -> counts);
     }
+    stopAfterTheLastStatement("third");
+    held = false;
+    awaitCuts(true, () -> held);
+    assertEquals(List.of(1, 9, 8), counts, "a dropped table is in no cut");
   }
 
   private <T> void awaitCuts(T expected, Callable<T> actual) throws Exception {

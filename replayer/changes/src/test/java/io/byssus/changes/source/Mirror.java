@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** A copy of a table, kept as a sink keeps it. */
+/** A copy of a table, kept as a sink keeps it. A held table has no current rows. */
 final class Mirror {
   private record Row(long version, int partition, String columns) {}
 
@@ -27,12 +27,14 @@ final class Mirror {
   /** The rows by their whole keys, after these records. */
   static Map<RowKey, String> byKey(TableName table, List<Capture.Written> records) {
     Map<RowKey, Row> rows = new HashMap<>();
+    boolean held = false;
     for (Capture.Written record : records) {
       if (record.table().equals(table)) {
         apply(record, rows);
+        held = record.leavesHeld(held);
       }
     }
-    return Maps.transformValues(rows, Row::columns);
+    return held ? Map.of() : Maps.transformValues(rows, Row::columns);
   }
 
   private static void apply(Capture.Written record, Map<RowKey, Row> rows) {

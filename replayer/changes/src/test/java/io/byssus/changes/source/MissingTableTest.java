@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.Test;
 
@@ -39,10 +40,10 @@ final class MissingTableTest {
   }
 
   @Test
-  void theWatermarkFollowsTheRemovalOfTheRows() {
+  void theWatermarkFollowsTheInterruptionAndNoRowIsRemoved() {
     assertEquals(
         List.of(
-            TableRecord.Truncated.class,
+            TableRecord.Watermark.class,
             TableRecord.EndOfSnapshot.class,
             TableRecord.Watermark.class),
         published(new EmptyDatabase(false)));
@@ -63,7 +64,7 @@ final class MissingTableTest {
             database,
             topics,
             null,
-            new TopicRecords(topics, status),
+            new TopicRecords(topics, status, any -> Set.of()),
             status,
             new DueCopies(() -> 0, new CopyProgress(Map.of())),
             new SnapshotRate(0, 1, () -> 0),

@@ -1,7 +1,10 @@
 package io.byssus.changes.source;
 
+import io.byssus.changes.hiding.HiddenColumnGuard;
 import io.byssus.tables.TableName;
+import io.byssus.tables.TableSelection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntConsumer;
@@ -18,14 +21,16 @@ final class ModelTopics extends TableTopics {
     this.end = end;
   }
 
-  @Override
-  Set<TableName> tables() {
-    return Set.of(only);
+  /** The holds of a source that hides no column, and has stored none. */
+  static TableHolds holds(CaptureStatus status) {
+    var selection = new TableSelection(List.of(), List.of(), List.of(), List.of());
+    return new TableHolds(
+        status, new HiddenColumnGuard(selection, null), new CapturedColumns(Map.of(), key -> null));
   }
 
   @Override
-  boolean exists(TableName table) {
-    return table.equals(only);
+  Set<TableName> tables() {
+    return Set.of(only);
   }
 
   @Override

@@ -172,7 +172,7 @@ final class Scenario implements AutoCloseable {
     return rows;
   }
 
-  /** Asserts that each mirror equals its table, and is empty if the table is gone or left out. */
+  /** Asserts that each mirror equals its table, and is held if the table is gone or left out. */
   void assertMirrored() throws IOException, SQLException {
     Map<String, Set<String>> expected = new LinkedHashMap<>();
     written.forEach(record -> expected.put(record.table().table(), Set.of()));

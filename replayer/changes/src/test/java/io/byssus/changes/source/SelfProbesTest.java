@@ -8,6 +8,9 @@ import io.byssus.changes.database.LogEnd;
 import io.byssus.changes.database.TableCopy;
 import io.byssus.proto.internal.v1.FreshnessReport;
 import io.byssus.proto.internal.v1.HeldTable;
+import io.byssus.proto.kv.v1.ResultCondition.Code;
+import io.byssus.tables.ColumnUse;
+import io.byssus.tables.Probe;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.StaleColumns;
 import io.byssus.tables.TableName;
@@ -15,6 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Stream;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.Test;
 
@@ -28,10 +33,11 @@ final class SelfProbesTest implements ModelStream {
   private boolean reached = true;
   private final CaptureStatus status = CaptureStatus.start("self-probes");
   private final DueCopies due = new DueCopies(() -> 0, new CopyProgress(Map.of()));
+  private final TableHolds holds = ModelTopics.holds(status);
   private final ProbeResponder responder =
-      new ProbeResponder(this, due, status, () -> requests, () -> requests, () -> 0);
+      new ProbeResponder(this, due, holds, () -> requests, () -> requests, () -> 0);
   private final SelfProbes probes =
-      new SelfProbes(this, due, status, new ModelTopics(TABLE, () -> 0), () -> nowMs);
+      new SelfProbes(this, due, status, holds, new ModelTopics(TABLE, () -> 0), () -> nowMs);
 
   @Override
   public List<SourceRecord> poll() {
@@ -96,6 +102,53 @@ final class SelfProbesTest implements ModelStream {
         held.getHeldTablesList());
     due.done(due.start(snapshot));
     assertEquals(List.of(), pollAt(18_000).getHeldTablesList());
+  }
+
+  @Test
+  void aMissingColumnKeepsItsTimeUntilItIsBackAndWasReadAgain() {
+    holds.columns().define(TABLE, List.of("id", "amount"), false);
+    pollAt(10_000);
+    holds.columns().define(TABLE, List.of("id", "gross"), false);
+    pollAt(12_000);
+    HeldTable held = pollAt(20_000).getHeldTables(0);
+    assertEquals(Map.of("amount", 10_000L), held.getMissingColumnsMap());
+
+    holds.columns().define(TABLE, List.of("id", "amount"), false);
+    due.need(TABLE, new StaleColumns(false, Set.of("amount"), Set.of("gross")), false);
+    request(WHOLE_TABLE, RequestReader.OWN);
+    held = pollAt(22_000).getHeldTables(0);
+    assertEquals(10_000, held.getAsOfMs());
+    assertEquals(Map.of("gross", 20_000L), held.getMissingColumnsMap());
+  }
+
+  @Test
+  void aProbeFailsOnlyForReadersThatNameAMissingColumnOrReadAMissingTable() {
+    holds.columns().define(TABLE, List.of("id", "amount"), false);
+    holds.columns().define(TABLE, List.of("id"), false);
+    var sum = new ColumnUse(Set.of("amount"), false);
+    assertEquals(Code.COLUMN_MISSING, respond(sum).hold());
+    assertEquals("", respond(ColumnUse.WHOLE_ROWS).heldBy());
+
+    status.exists(TABLE, false);
+    assertEquals(Code.TABLE_MISSING, respond(ColumnUse.WHOLE_ROWS).hold());
+    assertEquals(Code.TABLE_MISSING, pollAt(12_000).getHeldTables(0).getCause());
+    reached = false;
+    assertEquals(Code.BEHIND, respond(sum).hold(), "the log may have the correction");
+  }
+
+  private Probe.Response respond(ColumnUse use) {
+    var probe =
+        new Probe(UUID.randomUUID().toString(), List.of(new Probe.Table(TABLE, use)), false);
+    return Stream.generate(() -> responder.poll(List.of(probe), 0))
+        .flatMap(List::stream)
+        .filter(response -> response.id().equals(probe.id()))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  @Override
+  public Optional<LogEnd> end() {
+    return passiveEnd();
   }
 
   @Test

@@ -11,7 +11,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The columns on which the results of a definition depend. */
 public final class SpecColumns {
@@ -25,28 +27,58 @@ public final class SpecColumns {
       if (input != null) {
         inputs
             .computeIfAbsent(input.from(), first -> new HashMap<>())
-            .merge(
-                input.table(),
-                spec.followsRows() ? of(spec, source) : ColumnUse.WHOLE_ROWS,
-                ColumnUse::and);
+            .merge(input.table(), of(spec, source), ColumnUse::and);
       }
     }
     return inputs;
   }
 
+  /** The columns without which a source's records are skipped; none unless it is captured. */
+  public static Set<String> required(EventSpec spec, EventSource source) {
+    return source.input().filter(input -> !input.isDerived()).isPresent()
+        ? of(spec).get(source.input().get().from()).get(source.input().get().table()).named()
+        : Set.of();
+  }
+
   private static ColumnUse of(EventSpec spec, EventSource source) {
-    List<String> expressions = new ArrayList<>(List.of(source.where(), source.user()));
+    Optional<String> by =
+        spec instanceof AggregateSpec aggregate ? aggregate.by() : Optional.empty();
+    List<String> expressions = new ArrayList<>(List.of(source.where(), by.orElse(source.user())));
     source.table().flatMap(TableSource::condition).ifPresent(expressions::add);
-    if (spec instanceof AggregateSpec aggregate) {
-      aggregate.values().forEach(value -> expressions.add(value.of()));
+    source.id().ifPresent(expressions::add);
+    if (source.mode() == TableSource.Mode.ROWS) {
+      expressions.add(source.time().expression());
     }
     Set<String> named = new HashSet<>();
-    boolean whole = source.function().isPresent();
+    switch (spec) {
+      case AggregateSpec aggregate ->
+          aggregate.values().forEach(value -> expressions.add(value.of()));
+      case SessionSpec session -> session.values().forEach(value -> expressions.add(value.of()));
+      case SegmentSpec segment -> {
+        expressions.add(segment.enter());
+        segment.exit().ifPresent(expressions::add);
+      }
+      case SignalSpec signal -> {
+        var value =
+            new CelExpression(
+                signal.value(),
+                Stream.concat(TableSource.ROW_VARIABLES.stream(), Stream.of(SignalSpec.JOINED))
+                    .toList());
+        if (signal.events().contains(source)) {
+          named.addAll(new FieldPaths(value, CelExpression.EVENT).fields());
+          signal.join().map(SignalJoin::to).ifPresent(expressions::add);
+        }
+        if (signal.join().filter(join -> join.source().equals(source)).isPresent()) {
+          named.addAll(new FieldPaths(value, SignalSpec.JOINED).fields());
+        }
+      }
+    }
+    boolean whole = source.function().isPresent() || !spec.followsRows();
     for (String text : expressions) {
       var expression = new CelExpression(text, TableSource.ROW_VARIABLES);
       for (String variable : List.of(TableSource.ROW, CelExpression.EVENT)) {
         var paths = new FieldPaths(expression, variable);
-        paths.named().forEach(path -> named.add(path.get(0)));
+        named.addAll(paths.fields());
         whole |= paths.whole().contains(List.of());
       }
     }

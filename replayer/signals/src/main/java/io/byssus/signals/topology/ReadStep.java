@@ -4,11 +4,13 @@ import io.byssus.definitions.CopiedTopic;
 import io.byssus.events.RegistryUnavailableException;
 import io.byssus.signals.spec.AggregateSpec;
 import io.byssus.signals.spec.EventSource;
+import io.byssus.signals.spec.SpecColumns;
 import io.byssus.signals.spec.TableSource;
 import io.byssus.signals.state.Commit;
 import io.byssus.signals.state.Environment;
 import io.byssus.sinks.tracking.Envelope;
 import io.byssus.tables.ComputedTime;
+import io.byssus.tables.MissingColumns;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -16,6 +18,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
@@ -46,6 +49,7 @@ abstract class ReadStep implements Processor<byte[], byte[], byte[], Outgoing> {
   /** If not, a record's headers are its producer's, and can have any name. */
   private final boolean followsRowStep;
 
+  private final Set<String> required;
   private final boolean readsResults;
   private final boolean keepsVersions;
 
@@ -65,6 +69,7 @@ abstract class ReadStep implements Processor<byte[], byte[], byte[], Outgoing> {
         plan.spec() instanceof AggregateSpec aggregate && aggregate.keepsVersions(source);
     this.readsResults = source.readsResults();
     this.followsRowStep = source.mode() != TableSource.Mode.ROWS;
+    this.required = followsRowStep ? Set.of() : SpecColumns.required(plan.spec(), source);
   }
 
   /** What becomes of an event that counts; empty: nothing. */
@@ -97,6 +102,9 @@ abstract class ReadStep implements Processor<byte[], byte[], byte[], Outgoing> {
     environment.checkOpen();
     if (followsRowStep && read.headers().lastHeader(RowStep.DUE_TIME) != null) {
       context.forward(read.withValue(Outgoing.dueTime(context.applicationId(), read.value())));
+      return;
+    }
+    if (MissingColumns.holds(read.headers(), required)) {
       return;
     }
     counts.read();

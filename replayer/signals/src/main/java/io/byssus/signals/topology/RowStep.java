@@ -2,9 +2,11 @@ package io.byssus.signals.topology;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.collect.Maps;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.byssus.expressions.JsonValues;
 import io.byssus.replayer.streams.Timers;
 import io.byssus.signals.spec.TableSource;
 import io.byssus.signals.state.Environment;
@@ -20,6 +22,7 @@ import io.byssus.tables.TableRecord;
 import io.byssus.tables.namespace.NamespaceOrigin;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.streams.processor.api.Processor;
 import org.apache.kafka.streams.processor.api.ProcessorContext;
@@ -44,6 +47,7 @@ final class RowStep
   private static final ByteString UPDATE = ByteString.copyFromUtf8("{\"op\":\"u\"");
 
   private final TableSource table;
+  private final Set<String> required;
   private final String store;
 
   /** The used columns, if they must have the values in the database's log, to which cuts refer. */
@@ -61,9 +65,15 @@ final class RowStep
   /** Whether the current record is an update. Compaction may have removed the row's insertion. */
   private boolean updating;
 
-  RowStep(TableSource table, Optional<ColumnUse> logged, String store, Environment environment) {
+  RowStep(
+      TableSource table,
+      Set<String> required,
+      Optional<ColumnUse> logged,
+      String store,
+      Environment environment) {
     this.logged = logged;
     this.table = table;
+    this.required = required;
     this.store = store;
     this.marksInsertions =
         !table.input().isDerived()
@@ -87,6 +97,26 @@ final class RowStep
   public Optional<ByteString> output(TableRecord row, byte[] key, byte[] value) {
     updating = marksInsertions && UnsafeByteOperations.unsafeWrap(value).startsWith(UPDATE);
     return TableRow.json(row);
+  }
+
+  @Override
+  public Set<String> namedColumns() {
+    return required;
+  }
+
+  /** A column that only one of the rows has is a migration, and no event. */
+  @Override
+  public boolean differs(ByteString before, ByteString after) {
+    try {
+      return !Maps.difference(
+              JsonValues.readObject(before.toByteArray()),
+              JsonValues.readObject(after.toByteArray()))
+          .entriesDiffering()
+          .isEmpty();
+    } catch (IllegalArgumentException unreadable) {
+      // The event becomes a dead letter.
+      return true;
+    }
   }
 
   @Override

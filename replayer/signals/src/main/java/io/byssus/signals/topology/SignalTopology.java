@@ -190,9 +190,11 @@ public final class SignalTopology {
         plan.gated() && !input.isDerived()
             ? Optional.of(SpecColumns.of(plan.spec()).get(input.from()).get(input.table()))
             : Optional.empty();
+    Set<String> required = SpecColumns.required(plan.spec(), source);
     ProcessorSupplier<byte[], byte[], byte[], byte[]> steps =
         () -> {
-          RowStep step = new RowStep(source.table().orElseThrow(), logged, store, environment);
+          RowStep step =
+              new RowStep(source.table().orElseThrow(), required, logged, store, environment);
           options.created().accept(step::isBehind);
           return step;
         };

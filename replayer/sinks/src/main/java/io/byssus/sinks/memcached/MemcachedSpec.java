@@ -113,6 +113,11 @@ public record MemcachedSpec(List<HostPort> addresses, String key, Duration fillT
   }
 
   @Override
+  public Set<String> keyColumns() {
+    return new KeyExpression(key).columns();
+  }
+
+  @Override
   public String servingPart() {
     return KEY;
   }

@@ -40,6 +40,7 @@ final class RedisRows implements SinkTarget {
 
   private final RedisServer redis;
   private final SinkNames names;
+  private final Set<String> columns;
   private final Supplier<Ownership> ownership;
   private final Supplier<RedisRole> role;
   private final TableHistory history;
@@ -79,6 +80,7 @@ final class RedisRows implements SinkTarget {
       Optional<Runnable> snapshots) {
     this.redis = redis;
     this.names = names;
+    this.columns = name.columns();
     this.ownership = ownership;
     this.role = role;
     this.history = history;
@@ -272,6 +274,11 @@ final class RedisRows implements SinkTarget {
         abandoned.remove(set);
       }
     }
+  }
+
+  @Override
+  public Set<String> namedColumns(TableName table) {
+    return columns;
   }
 
   @Override

@@ -196,6 +196,11 @@ public record RedisSpec(
   }
 
   @Override
+  public Set<String> keyColumns() {
+    return new KeyExpression(key).columns();
+  }
+
+  @Override
   public String servingPart() {
     return KEY;
   }

@@ -3,6 +3,7 @@ package io.byssus.sinks.tracking;
 import com.google.protobuf.ByteString;
 import io.byssus.tables.TableRecord;
 import java.util.Optional;
+import java.util.Set;
 
 /** Computes the part of a row whose changes a {@link RowTracker} reports. */
 public interface RowProjection {
@@ -14,6 +15,16 @@ public interface RowProjection {
    * @param value the Kafka value from which it was read
    */
   Optional<ByteString> output(TableRecord row, byte[] key, byte[] value);
+
+  /** The columns of a captured table without which no output can be computed. */
+  default Set<String> namedColumns() {
+    return Set.of();
+  }
+
+  /** Whether two outputs show a change of the row, although the table's columns may differ. */
+  default boolean differs(ByteString before, ByteString after) {
+    return true;
+  }
 
   /** The time of a change. */
   default long timeMs(Envelope envelope) {

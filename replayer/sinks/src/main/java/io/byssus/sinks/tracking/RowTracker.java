@@ -11,6 +11,8 @@ import io.byssus.replayer.streams.Keys;
 import io.byssus.replayer.streams.SortedStore;
 import io.byssus.replayer.streams.Timers;
 import io.byssus.sinks.tracking.TrackedChange.Cause;
+import io.byssus.tables.ControlRecords;
+import io.byssus.tables.MissingColumns;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableRecord;
 import io.byssus.tables.TableRecordReader;
@@ -22,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.streams.KeyValue;
 
 /**
@@ -35,6 +38,7 @@ import org.apache.kafka.streams.KeyValue;
  * NEVER (8), CONTROLS, offset (8)                     a {@link PendingControl}
  * NEVER (8), ROWS, partition key, sort key            a {@link TrackedRow}
  * NEVER (8), PENDING                                  a {@link Pending}; absent after a snapshot
+ * NEVER (8), HELD                                     present from a hold until a snapshot ends
  * </pre>
  *
  * Keys that begin with {@link Timers#NEVER} are never due, so all share one store.
@@ -46,6 +50,8 @@ public final class RowTracker {
 
   /** A scan of the rows includes the first key of section 3. */
   private static final byte[] PENDING = section(4).toBytes();
+
+  private static final byte[] HELD = section(5).toBytes();
 
   private static final int PAGE = 100;
 
@@ -63,6 +69,9 @@ public final class RowTracker {
   private String schemaDigest;
 
   private Pending pending;
+
+  /** Whether changes were not read, so that every difference in a snapshot is a change. */
+  private boolean held;
 
   /** What has happened since the last snapshot with a schema digest. The name is stored. */
   private enum Pending {
@@ -106,7 +115,25 @@ public final class RowTracker {
     this.schemaDigest = loaded == null ? "" : new String(loaded, UTF_8);
     byte[] stored = store.get(PENDING);
     this.pending = stored == null ? Pending.NOTHING : Pending.valueOf(new String(stored, UTF_8));
+    this.held = store.get(HELD) != null;
     this.hasControls = firstControl().isPresent();
+  }
+
+  /** Whether a record must not be applied, because its table lacks a column of the projection. */
+  public boolean skips(Headers headers) {
+    boolean skips = MissingColumns.holds(headers, projection.namedColumns());
+    if (skips) {
+      hold();
+    }
+    return skips;
+  }
+
+  /** The rows of a first snapshot are no changes, even if it was interrupted. */
+  private void hold() {
+    if (!held && (!schemaDigest.isEmpty() || pending != Pending.NOTHING)) {
+      held = true;
+      store.put(HELD, new byte[0]);
+    }
   }
 
   /**
@@ -125,6 +152,12 @@ public final class RowTracker {
         firstLoad = false;
         saveSchemaDigest(envelope.schemaDigest());
         save(Pending.NOTHING);
+        if (held && !schemaDigest.isEmpty()) {
+          held = false;
+          store.put(HELD, null);
+        }
+      } else if (record.equals(new TableRecord.Watermark(ControlRecords.INTERRUPTED))) {
+        hold();
       } else if (record instanceof TableRecord.Watermark mark
           && SkippedChanges.isWarning(mark.text())
           && (!schemaDigest.isEmpty() || pending == Pending.MIGRATION)) {
@@ -151,7 +184,7 @@ public final class RowTracker {
       save(pending == Pending.GAP ? pending : Pending.MIGRATION);
     }
     long timeMs = projection.timeMs(envelope);
-    Cause cause = cause(envelope, old, nowMs - timestampMs);
+    Cause cause = cause(envelope, old, after, nowMs - timestampMs);
     if (after.isEmpty()) {
       delete(at, old, expiresMs <= nowMs ? Cause.EXPIRY : cause, timeMs, offset, nowMs);
       return;
@@ -180,14 +213,20 @@ public final class RowTracker {
   /**
    * A row that differs in a snapshot with the previous one's schema has changed in the database.
    */
-  private Cause cause(Envelope envelope, TrackedRow old, long ageMs) {
+  private Cause cause(Envelope envelope, TrackedRow old, Optional<ByteString> after, long ageMs) {
     if (!envelope.snapshot()) {
       return firstLoad ? Cause.SNAPSHOT : Cause.CHANGE;
     }
     // An unknown row need not be new if compaction may have removed its earlier records.
     boolean comparable = old.exists() || ageMs < MissedDeletions.COMPACTION_LAG.toMillis();
-    boolean inserted = pending == Pending.GAP && !old.exists();
-    return comparable && (inserted || !schemaDigest.isEmpty()) ? Cause.CHANGE : Cause.SNAPSHOT;
+    boolean inserted = (held || pending == Pending.GAP) && !old.exists();
+    boolean updated =
+        held
+            && old.exists()
+            && after.filter(now -> projection.differs(old.output(), now)).isPresent();
+    return comparable && (inserted || updated || !schemaDigest.isEmpty())
+        ? Cause.CHANGE
+        : Cause.SNAPSHOT;
   }
 
   private void save(Pending next) {

@@ -49,6 +49,9 @@ public final class TrackerDriver implements AutoCloseable {
 
   /** Processes the task's current record, whose change happened at a time. */
   public void apply(Record<byte[], byte[]> record, long timeMs) {
+    if (tracker.skips(record.headers())) {
+      return;
+    }
     step.beforeWork();
     long offset = context.recordMetadata().orElseThrow().offset();
     long nowMs = context.currentSystemTimeMs();

@@ -17,6 +17,7 @@ import io.byssus.tables.types.TableType;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
@@ -38,17 +39,24 @@ final class WebhookFormat implements TrackerFormat {
   private final Supplier<Optional<TableType>> types;
   private volatile Optional<TableType> type = Optional.empty();
   private volatile Optional<ExpressionTree> template = Optional.empty();
+  private final Set<String> named;
   private final boolean dropsUntil;
   private volatile String problem = "";
 
   /**
    * Compiles the expressions.
    *
+   * @param named see {@link #namedColumns}
    * @param dropsUntil whether the default body omits {@code until}, which every renewal changes
    * @param types returns the type of the rows; empty in a generation without types
    */
-  WebhookFormat(Map<String, Object> body, boolean dropsUntil, Supplier<Optional<TableType>> types) {
+  WebhookFormat(
+      Map<String, Object> body,
+      Set<String> named,
+      boolean dropsUntil,
+      Supplier<Optional<TableType>> types) {
     this.expressions = body;
+    this.named = named;
     this.dropsUntil = dropsUntil;
     this.types = types;
   }
@@ -86,6 +94,11 @@ final class WebhookFormat implements TrackerFormat {
     var expression = new CelExpression(text, List.of(WebhookSpec.ROW));
     return type.map(known -> expression.overColumns(false, Map.of(WebhookSpec.ROW, known.row())))
         .orElseGet(() -> expression.overUntypedColumns(false));
+  }
+
+  @Override
+  public Set<String> namedColumns() {
+    return named;
   }
 
   /** The last failure of an expression; empty if there was none. */

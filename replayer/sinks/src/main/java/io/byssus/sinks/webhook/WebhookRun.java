@@ -89,6 +89,7 @@ public final class WebhookRun implements GenerationRun {
     this.format =
         new WebhookFormat(
             spec.body(),
+            spec.columns(sink).named(),
             Trait.MEMBERS.holdsFor(sink.from()),
             () -> types.agreeOnInput(sink.inputTables().get(0)));
     this.roundsTotals =
@@ -129,11 +130,12 @@ public final class WebhookRun implements GenerationRun {
   /**
    * A notifying generation's stages end at its tracker: its sender commits cursors, not offsets.
    */
-  static GenerationFlow flow(TableGeneration sink, boolean store, FlowContext context) {
+  static GenerationFlow flow(TableGeneration sink, WebhookSpec spec, FlowContext context) {
     var names = new WebhookNames(context.clusterName(), sink.definition().name());
-    var tables = GenerationFlow.wholeRows(((SinkSpec) sink.spec()).inputTables());
+    var defined = (SinkSpec) sink.spec();
+    var tables = GenerationFlow.using(defined.inputTables(), spec.columns(defined));
     Stage tracker = TrackerOutputs.stage(names, sink, context.topics());
-    if (!store) {
+    if (!spec.store()) {
       return new GenerationFlow(
           tables,
           List.of(tracker),

@@ -8,6 +8,7 @@ import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.expressions.CelExpression;
+import io.byssus.expressions.ExpressionTree;
 import io.byssus.proto.definitions.v1.Endpoint;
 import io.byssus.runtime.config.Section;
 import io.byssus.runtime.config.SettingTree;
@@ -17,6 +18,7 @@ import io.byssus.sinks.SinkNames;
 import io.byssus.sinks.SinkSpec;
 import io.byssus.sinks.TargetCopy;
 import io.byssus.sinks.TargetSpec;
+import io.byssus.tables.ColumnUse;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.TableName;
@@ -177,7 +179,16 @@ public record WebhookSpec(
   @Override
   public GenerationFlow flow(
       TableGeneration sink, Predicate<TableName> tables, FlowContext context) {
-    return WebhookRun.flow(sink, store, context);
+    return WebhookRun.flow(sink, this, context);
+  }
+
+  /** The columns of the sink's table on which a body depends. */
+  ColumnUse columns(SinkSpec sink) {
+    return sink.derived().isPresent()
+        ? ColumnUse.WHOLE_ROWS
+        : new ColumnUse(
+            new ExpressionTree(body, text -> new CelExpression(text, List.of(ROW))).fields(ROW),
+            true);
   }
 
   @Override

@@ -13,6 +13,7 @@ import io.byssus.sinks.delivery.Delivery;
 import io.byssus.sinks.tracking.TrackerPlan;
 import io.byssus.sinks.tracking.TrackerStep;
 import io.byssus.tables.ControlRecords;
+import io.byssus.tables.MissingColumns;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableRecord;
 import io.byssus.tables.types.TableType;
@@ -25,12 +26,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Properties;
+import java.util.Set;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.TopologyTestDriver;
 import org.apache.kafka.streams.state.Stores;
+import org.apache.kafka.streams.test.TestRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +46,7 @@ class WebhookFormatTest {
   @TempDir Path folder;
   private TopologyTestDriver driver;
   private long sent;
+  private Set<String> missing = Set.of();
 
   @AfterEach
   void close() {
@@ -78,15 +83,44 @@ class WebhookFormatTest {
     assertEquals(List.of("UPDATED false {\"n\":null}", "CREATED false {\"n\":3}"), changes());
     snapshot("b", "{'n':'1'}");
     assertEquals("UPDATED true {\"n\":\"1\"}", changes().get(0));
-    // The table is dropped, and created again.
-    snapshot("");
+  }
+
+  @Test
+  void aSnapshotAfterAnInterruptionReportsEveryDifferenceEvenWithAnotherSchema() {
+    start(format(Map.of("n", "row.n"), false));
+    snapshot("a", "{'n':1}", "{'n':2}");
     changes();
-    snapshot("b", "{'n':'2'}");
-    assertEquals(List.of("CREATED true {\"n\":\"2\"}"), changes());
+    send(
+        new String(ControlRecords.watermarkKey(), UTF_8),
+        new String(ControlRecords.watermark(ControlRecords.INTERRUPTED), UTF_8));
+    snapshot("");
+    assertEquals(List.of(), changes());
+    snapshot("b", "{'n':1,'m':0}", "{'n':5,'m':0}", "{'n':3,'m':0}");
+    assertEquals(List.of("UPDATED false {\"n\":5}", "CREATED false {\"n\":3}"), changes());
+    snapshot("c", "{'n':'1'}", "{'n':5}", "{'n':3}");
+    assertEquals(List.of("UPDATED true {\"n\":\"1\"}"), changes());
+  }
+
+  @Test
+  void recordsThatLackAUsedColumnAreSkippedAndItsReturnReportsTheDifferences() {
+    var format =
+        new WebhookFormat(
+            Map.of("n", "row.n"), Set.of("n"), false, () -> Optional.of(TableType.UNKNOWN));
+    format.prepare();
+    start(format);
+    snapshot("a", "{'n':1}", "{'n':2}", "{'n':3}");
+    changes();
+    missing = Set.of("old", "n");
+    snapshot("b", "{'m':1}", "{'m':5}");
+    send("{\"id\":2}", null);
+    assertEquals(List.of(), changes());
+    missing = Set.of("old", "m");
+    snapshot("c", "{'n':1}", "{'n':5}");
+    assertEquals(List.of("UPDATED false {\"n\":5}", "DELETED false "), changes());
   }
 
   private void snapshot(String digest, String... rows) {
-    long begin = sent;
+    long begin = digest.isEmpty() ? 0 : sent;
     for (int id = 0; id < rows.length; id++) {
       String value = "{'op':'r','after':%s,'schema_digest':'%s'}".formatted(rows[id], digest);
       send("{\"id\":" + id + "}", value.replace('\'', '"'));
@@ -209,9 +243,13 @@ class WebhookFormatTest {
 
   private void send(String key, String value) {
     sent++;
+    var headers = new RecordHeaders();
+    if (!missing.isEmpty()) {
+      headers.add(MissingColumns.HEADER, MissingColumns.text(missing).getBytes(UTF_8));
+    }
     driver
         .createInputTopic("table", new StringSerializer(), new StringSerializer())
-        .pipeInput(key, value, 0L);
+        .pipeInput(new TestRecord<>(key, value, headers, 0L));
   }
 
   private List<String> changes() {
@@ -233,7 +271,8 @@ class WebhookFormatTest {
   }
 
   private static WebhookFormat format(Map<String, Object> body, boolean dropsUntil) {
-    var format = new WebhookFormat(body, dropsUntil, () -> Optional.of(TableType.UNKNOWN));
+    var format =
+        new WebhookFormat(body, Set.of(), dropsUntil, () -> Optional.of(TableType.UNKNOWN));
     format.prepare();
     return format;
   }
@@ -248,6 +287,7 @@ class WebhookFormatTest {
     var format =
         new WebhookFormat(
             Map.of("n", List.of("row.id + 1", "row.zip + row.zip", "row.total + 0.2")),
+            Set.of(),
             false,
             () -> Optional.of(new TableType(columns, List.of(), true)));
     format.prepare();

@@ -48,6 +48,9 @@ final class AlignedInputs {
   /** Those of them whose tables cannot be captured. */
   private List<String> uncapturable = List.of();
 
+  /** Those of them whose tables lack a used column. */
+  private List<String> lacking = List.of();
+
   AlignedInputs(List<CutInput> inputs) {
     for (CutInput input : inputs) {
       if (input.isDerived()) {
@@ -99,6 +102,7 @@ final class AlignedInputs {
     Map<String, ColumnUse> roots = roots();
     stale = roots.keySet().stream().filter(topic -> !cut.covers(topic, roots.get(topic))).toList();
     uncapturable = stale.stream().filter(cut::isUncapturable).toList();
+    lacking = stale.stream().filter(one -> !cut.missing(one, roots.get(one)).isEmpty()).toList();
     var own = new Cut(Maps.filterKeys(cut.offsets(), roots::containsKey));
     if (!stale.isEmpty() || (!cuts.isEmpty() && cuts.lastEntry().getValue().equals(own))) {
       return false;
@@ -242,6 +246,8 @@ final class AlignedInputs {
     String reason = "it is down, behind, or within a large transaction";
     if (!uncapturable.isEmpty()) {
       reason = "it cannot capture the table " + tables(topics, uncapturable);
+    } else if (!lacking.isEmpty()) {
+      reason = "a used column of " + tables(topics, lacking) + " was dropped or renamed";
     } else if (!stale.isEmpty()) {
       reason =
           "it is reading rows of "

@@ -41,14 +41,12 @@ public record GenerationFlow(
     this(tables, computing, serving, () -> () -> true);
   }
 
-  /** The {@link #tables} of a generation that can use every column of its inputs. */
-  public static Map<DefinitionName, Map<TableName, ColumnUse>> wholeRows(
-      Collection<TableInput> inputs) {
+  /** The {@link #tables} of a generation that uses all its inputs alike. */
+  public static Map<DefinitionName, Map<TableName, ColumnUse>> using(
+      Collection<TableInput> inputs, ColumnUse use) {
     Map<DefinitionName, Map<TableName, ColumnUse>> tables = new HashMap<>();
     for (TableInput input : inputs) {
-      tables
-          .computeIfAbsent(input.from(), first -> new HashMap<>())
-          .put(input.table(), ColumnUse.WHOLE_ROWS);
+      tables.computeIfAbsent(input.from(), first -> new HashMap<>()).put(input.table(), use);
     }
     return tables;
   }

@@ -1,5 +1,6 @@
 package io.byssus.views.run;
 
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import io.byssus.expressions.JsonValues;
 import io.byssus.model.Limits;
@@ -9,6 +10,7 @@ import io.byssus.sinks.RowChanges;
 import io.byssus.sinks.SinkTarget;
 import io.byssus.sinks.Sweep;
 import io.byssus.sinks.TablePartition;
+import io.byssus.tables.ColumnUse;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TableRecord;
@@ -25,6 +27,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -42,6 +45,7 @@ final class RowTarget implements SinkTarget {
   private final OldRows oldRows;
   private final Executor threads;
   private final boolean firstLoad;
+  private Map<TableName, Set<String>> named = Map.of();
 
   /** Lists the mirrored rows that a sweep may remove, and perhaps others of their table. */
   interface OldRows {
@@ -79,6 +83,11 @@ final class RowTarget implements SinkTarget {
     this.oldRows = oldRows;
     this.threads = threads;
     this.firstLoad = firstLoad;
+  }
+
+  /** Sets the columns that the view uses, before the first write. */
+  void uses(Map<TableName, ColumnUse> columns) {
+    named = derived ? Map.of() : Maps.transformValues(columns, ColumnUse::named);
   }
 
   @Override
@@ -207,6 +216,11 @@ final class RowTarget implements SinkTarget {
     if (!deletions.isEmpty()) {
       indexer.apply(new Changes(deletions, List.of(), false)).join();
     }
+  }
+
+  @Override
+  public Set<String> namedColumns(TableName table) {
+    return named.getOrDefault(table, Set.of());
   }
 
   @Override

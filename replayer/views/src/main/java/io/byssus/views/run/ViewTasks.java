@@ -154,6 +154,7 @@ final class ViewTasks implements AutoCloseable {
         indexers.put(source, limitedFeed(source, unblocked, context));
         limited.put(cuts.get(source), indexers.get(source));
       } else {
+        target.uses(inputs.columns().of(source));
         indexers.put(source, startFeed(source, target, context));
       }
       if (!source.isDerived()) {
