@@ -14,7 +14,6 @@ import io.byssus.views.pipeline.Reference;
 import io.byssus.views.pipeline.RowId;
 import io.byssus.views.spec.ViewIndex;
 import io.byssus.views.spec.ViewIndex.FieldType;
-import io.byssus.views.spec.ViewIndex.Nulls;
 import io.byssus.views.spec.ViewIndex.Order;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -151,12 +150,11 @@ final class DocumentIndex {
     return stored > MAX_ENTRIES_KIB * 1_024 ? List.of(omitted(OVERSIZED)) : entries;
   }
 
-  /** The entry for a value of each field; empty if one is null and has no place in the index. */
+  /** The entry for a value of each field; empty if a {@code by} field is null. */
   private Optional<Reference> entry(List<Optional<FieldValue>> values) {
     List<Optional<FieldValue>> group = values.subList(0, byTypes.size());
     List<Optional<FieldValue>> ordered = values.subList(byTypes.size(), values.size());
-    boolean omitsNulls = spec.orderBy().stream().anyMatch(one -> one.nulls() == Nulls.OMITTED);
-    if ((omitsNulls ? values : group).stream().anyMatch(Optional::isEmpty)) {
+    if (group.stream().anyMatch(Optional::isEmpty)) {
       return Optional.empty();
     }
     RowKey target = target(group.stream().map(value -> value.orElseThrow().text()).toList());

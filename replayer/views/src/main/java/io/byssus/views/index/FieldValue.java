@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import io.byssus.expressions.JsonValues;
+import io.byssus.model.ErrorValue;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -29,6 +30,9 @@ record FieldValue(JsonToken token, String text) {
                   .maxNameLength(Integer.MAX_VALUE)
                   .build())
           .build();
+
+  /** Any field of an {@link ErrorValue}. Like that value itself, it is not a scalar. */
+  private static final FieldValue UNKNOWN = new FieldValue(JsonToken.START_OBJECT, "");
 
   /** Reads a field; empty if it is missing or null. */
   static Optional<FieldValue> read(byte[] document, List<String> path) {
@@ -68,8 +72,9 @@ record FieldValue(JsonToken token, String text) {
 
   private static Optional<FieldValue> read(JsonParser json, List<String> path) throws IOException {
     for (String name : path) {
-      if (!enter(json, name)) {
-        return Optional.empty();
+      Optional<String> member = enter(json, name);
+      if (!member.equals(Optional.of(name))) {
+        return member.map(error -> UNKNOWN);
       }
     }
     return json.currentToken() == JsonToken.VALUE_NULL
@@ -81,20 +86,25 @@ record FieldValue(JsonToken token, String text) {
     return new UncheckedIOException("a document of the view is not valid JSON", cause);
   }
 
-  /** Moves from the start of an object to the value of one of its fields. */
-  private static boolean enter(JsonParser json, String name) throws IOException {
+  /**
+   * Moves from the start of an object to the value of one of its fields, or to the member that
+   * makes it an error value. Returns the name of that member; empty if there is neither.
+   */
+  private static Optional<String> enter(JsonParser json, String name) throws IOException {
     if (json.currentToken() != JsonToken.START_OBJECT) {
-      return false;
+      return Optional.empty();
     }
     while (json.nextToken() == JsonToken.FIELD_NAME) {
-      boolean found = json.currentName().equals(name);
-      json.nextToken();
-      if (found) {
-        return true;
+      String member = json.currentName();
+      JsonToken value = json.nextToken();
+      if (member.equals(name)
+          || (member.equals(ErrorValue.FIELD)
+              && (value == JsonToken.START_OBJECT || value == JsonToken.VALUE_STRING))) {
+        return Optional.of(member);
       }
       json.skipChildren();
     }
-    return false;
+    return Optional.empty();
   }
 
   /** Whether a key can hold it. UTF-8 cannot represent an unpaired surrogate. */

@@ -16,9 +16,9 @@ import java.util.regex.Pattern;
  * Encodes the values of ordered fields as texts whose UTF-8 bytes have the index's order. The texts
  * are stored in the entries of running views, so they must not change.
  *
- * <p>A field that omits nulls is the only one, and its text is just the value's. Any other field's
- * text begins with a mark for null or a value, and is not a prefix of another text, so that the
- * texts of several fields can follow each other.
+ * <p>A {@link Nulls#PLAIN} field is the only one, and its text is just the value's. Any other
+ * field's text begins with a mark for null or a value, and is not a prefix of another text, so that
+ * the texts of several fields can follow each other.
  */
 final class IndexOrder {
   /** As milliseconds, these are times before March 1973. */
@@ -27,6 +27,14 @@ final class IndexOrder {
   private static final String NULL_FIRST = "0";
   private static final String VALUE = "1";
   private static final String NULL_LAST = "2";
+
+  /**
+   * The highest characters, with which a plain field's null begins. A 0 after them keeps a text
+   * with the same beginning in its place before null.
+   */
+  private static final String HIGHEST = Character.toString(Character.MAX_CODE_POINT).repeat(4);
+
+  private static final String NULL_PLAIN = HIGHEST + "1";
 
   /** Ends a value. It precedes everything by which an escaped text can continue. */
   private static final String VALUE_END = "\1\1";
@@ -39,11 +47,15 @@ final class IndexOrder {
   /** Encodes a value; empty if it is not of the field's type. */
   static Optional<String> encode(Order field, String value) {
     Optional<String> ascending = encode(field.type(), value);
-    return field.nulls() == Nulls.OMITTED
-        ? ascending
+    return field.nulls() == Nulls.PLAIN
+        ? ascending.map(IndexOrder::beforeNull)
         : ascending
             .map(text -> text + VALUE_END)
             .map(text -> VALUE + (field.descending() ? inverted(text) : text));
+  }
+
+  private static String beforeNull(String text) {
+    return text.startsWith(HIGHEST) ? HIGHEST + "0" + text.substring(HIGHEST.length()) : text;
   }
 
   private static String inverted(String text) {
@@ -51,22 +63,26 @@ final class IndexOrder {
   }
 
   static String encodeNull(Order field) {
-    return field.nulls() == Nulls.FIRST ? NULL_FIRST : NULL_LAST;
+    return switch (field.nulls()) {
+      case FIRST -> NULL_FIRST;
+      case LAST -> NULL_LAST;
+      case PLAIN -> NULL_PLAIN;
+    };
   }
 
   /** A text that follows all entries whose first field has this encoding, and precedes the next. */
   static String after(Order field, String encoded) {
-    return encoded + (field.nulls() == Nulls.OMITTED ? "\1" : "~");
+    return encoded + (field.nulls() == Nulls.PLAIN ? "\1" : "~");
   }
 
   /** A text that precedes the entries whose first field is not null. */
   static String valuesStart(Order field) {
-    return field.nulls() == Nulls.OMITTED ? "" : VALUE;
+    return field.nulls() == Nulls.PLAIN ? "" : VALUE;
   }
 
-  /** A text that follows the entries whose first field is not null; empty if nothing follows. */
-  static Optional<String> valuesEnd(Order field) {
-    return Optional.of(NULL_LAST).filter(any -> field.nulls() != Nulls.OMITTED);
+  /** A text that follows the entries whose first field is not null. */
+  static String valuesEnd(Order field) {
+    return field.nulls() == Nulls.PLAIN ? NULL_PLAIN : NULL_LAST;
   }
 
   private static Optional<String> encode(FieldType type, String value) {

@@ -49,7 +49,7 @@ final class IndexRange {
       // As in SQL, a null satisfies no bound.
       Order field = index.spec().orderBy().get(0);
       first = (field.descending() ? high : low).orElse(IndexOrder.valuesStart(field));
-      last = (field.descending() ? low : high).or(() -> IndexOrder.valuesEnd(field));
+      last = (field.descending() ? low : high).or(() -> Optional.of(IndexOrder.valuesEnd(field)));
     }
     String prefix = index.link().prefix();
     start = ByteString.copyFromUtf8(prefix + first);

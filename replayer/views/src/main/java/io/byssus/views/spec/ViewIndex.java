@@ -45,8 +45,8 @@ public record ViewIndex(
   public enum Nulls {
     FIRST,
     LAST,
-    /** Only in an index that is ordered by one field with just a type, as in format 4. */
-    OMITTED
+    /** Last, in the encoding of format 4: the index is ordered by one field with just a type. */
+    PLAIN
   }
 
   /** An ordered field. */
@@ -112,7 +112,7 @@ public record ViewIndex(
         settings.hasKey("each")
             || OneOrMore.isList(settings, "by")
             || OneOrMore.isList(settings, "orderBy")
-            || orderBy.stream().anyMatch(order -> order.nulls() != Nulls.OMITTED);
+            || orderBy.stream().anyMatch(order -> order.nulls() != Nulls.PLAIN);
     var index = new ViewIndex(name, each, by, orderBy, composite);
     index.check(settings, known);
     return index;
@@ -145,7 +145,7 @@ public record ViewIndex(
     if (!words.matches() || !FIELD.matcher(field).matches()) {
       return Optional.empty();
     }
-    Nulls unstated = only && words.group("direction") == null ? Nulls.OMITTED : Nulls.LAST;
+    Nulls unstated = only && words.group("direction") == null ? Nulls.PLAIN : Nulls.LAST;
     return Optional.of(
         new Order(
             field,

@@ -223,7 +223,7 @@ class CompositeIndexesTest {
     assertEquals(List.of("4", "5"), index.find(query("text").setFilter("doc.one.n == 1")));
     assertEquals(
         List.of("3", "5"), index.find(query("text").setFilter("doc.many.all(m, m.n == 1)")));
-    assertEquals(List.of("1", "2"), index.find(query("text").setFilter("has(doc.byssus_error)")));
+    assertEquals(List.of("3", "4", "5"), index.find(query("text")));
     invalid(query("text").setFilter("doc.one.m == 1"), "fails on the document 5");
   }
 

@@ -310,7 +310,7 @@ final class IndexModel {
     private void check() {
       require(found.stream().allMatch(this::matches), "a result does not match the query");
       Comparator<Document> order =
-          Comparator.comparing(Document::value, IndexModel.this::compare)
+          Comparator.comparing(Document::value, Comparator.nullsLast(IndexModel.this::compare))
               .thenComparingInt(Document::id);
       for (int i = 1; i < found.size(); i++) {
         int sign = order.compare(found.get(i - 1), found.get(i));
@@ -329,13 +329,14 @@ final class IndexModel {
     private boolean matches(Document document) {
       return hasEntry(document)
           && document.by.equals("x")
+          && (document.value != null || !(request.hasFrom() || request.hasTo()))
           && (!request.hasFrom() || compare(document.value, request.getFrom()) >= 0)
           && (!request.hasTo() || compare(document.value, request.getTo()) < 0);
     }
   }
 
   private static boolean hasEntry(Document document) {
-    return document.by != null && document.value != null;
+    return document.by != null;
   }
 
   private static Map<Integer, Document> latest(List<Document> changes) {

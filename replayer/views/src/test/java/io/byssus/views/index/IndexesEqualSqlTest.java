@@ -244,8 +244,8 @@ class IndexesEqualSqlTest {
     String direction = request.getReverse() ? " DESC" : "";
     String order = "id" + direction;
     if (!request.getIndex().equals("equal")) {
-      order = "v" + direction + ", " + order;
-      conditions.add("v IS NOT NULL");
+      order = "v" + direction + (request.getReverse() ? " NULLS FIRST, " : " NULLS LAST, ") + order;
+      conditions.add("TRUE");
       for (String operator : List.of(pick(List.of("", ">=", ">")), pick(List.of("", "<", "<=")))) {
         String bound = random.nextBoolean() ? pick(values) : value(column);
         switch (operator) {

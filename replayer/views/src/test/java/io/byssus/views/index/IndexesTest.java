@@ -111,9 +111,23 @@ class IndexesTest {
             "index s omits 1 mistyped document (first key: 6)",
             "index s omits 1 oversized document (first key: 4)"),
         index.plan.warnings(index).stream().map(text -> text.replaceAll("\\): .*", ")")).toList());
-    assertEquals(List.of(), index.find(query("n").addBy("a")));
+    assertEquals(List.of("3"), index.find(query("n").addBy("a")));
     IntStream.rangeClosed(1, 6).forEach(id -> index.put(id, id < 3 ? null : "{}"));
     assertEquals(List.of(), index.plan.warnings(index));
+  }
+
+  @Test
+  void nullFollowsEveryTextAndSatisfiesNoBound() {
+    String highest = Character.toString(Character.MAX_CODE_POINT);
+    index.put(1, "{\"s\":null}");
+    index.put(2, "{\"s\":\"" + highest.repeat(5) + "\"}");
+    index.put(3, "{\"s\":\"" + highest.repeat(4) + "1\"}");
+    index.put(4, "{\"s\":\"" + highest + "\"}");
+    index.put(5, "{\"s\":\"\"}");
+    index.put(6, "{}");
+    assertEquals(List.of("5", "4", "3", "2", "1", "6"), index.find(query("s").setLimit(1)));
+    assertEquals(List.of("4", "3", "2"), index.find(query("s").setAbove("")));
+    assertEquals(List.of("5", "4", "3", "2"), index.find(query("s").setThrough(highest.repeat(9))));
   }
 
   @Test

@@ -101,7 +101,6 @@ final class PostsRun {
   private final List<Field> orderBy;
   private final List<Boolean> descending = new ArrayList<>();
   private final List<Boolean> nullsFirst = new ArrayList<>();
-  private final boolean omitsNulls;
   private final String definition;
   private final PostsView view;
   private final List<Map<Integer, Map<String, Object>>> tables =
@@ -130,7 +129,6 @@ final class PostsRun {
       nullsFirst.add(words.contains("first"));
       orders.add("{%s: %s%s}".formatted(field.path, field.type, words));
     }
-    omitsNulls = orders.size() == 1 && orders.get(0).endsWith(orderBy.get(0).type + "}");
     definition =
         "[{name: i, each: %s, by: %s, orderBy: %s}]"
             .formatted(
@@ -266,9 +264,6 @@ final class PostsRun {
     }
     parameters.addAll(request.getByList());
     conditions.add(groups.isEmpty() ? "true" : "(" + String.join(" OR ", groups) + ")");
-    if (omitsNulls) {
-      conditions.add(orderBy.get(0).sql + " IS NOT NULL");
-    }
     for (String operator :
         List.of(pick(List.of("", "", ">=", ">")), pick(List.of("", "", "<", "<=")))) {
       if (!orderBy.isEmpty() && !operator.isEmpty()) {
