@@ -98,6 +98,9 @@ public final class Formats {
   /** The first format in which a result's quota passes to the next generation that serves it. */
   public static final int SERVED_QUOTAS = 5;
 
+  /** The first format in which capture replaces only the large columns of an oversized row. */
+  public static final int LARGE_VALUES = 6;
+
   /** The highest format that this release reads, and writes once the cluster has reached it. */
   public static final int HIGHEST = 6;
 

@@ -38,11 +38,12 @@ final class CurrentTable {
           + " partition: int, offset: bigint>, byssus_unreadable array<string>";
   private static final String IS_ROW = "op in ('write', 'delete')";
 
-  /** A view marks a document that it could not build completely. Its fields are no data. */
+  /** A row or document that is an error value as a whole has no data. */
   private static final String WITHOUT_ERROR =
       """
       if(contains(after, '"byssus_error":')
-        and get_json_object(after, '$.byssus_error') in ('ROW_TOO_LARGE', 'DOCUMENT_FAILED'), null, after)
+        and (get_json_object(after, '$.byssus_error') in ('ROW_TOO_LARGE', 'DOCUMENT_FAILED')
+          or get_json_object(after, '$.byssus_error.code') is not null), null, after)
       """;
 
   /** Whether the change {@code c} of a whole table removes the row {@code r}. */

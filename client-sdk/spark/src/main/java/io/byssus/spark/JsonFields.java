@@ -1,8 +1,11 @@
 package io.byssus.spark;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import io.byssus.model.ErrorValue;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -45,7 +48,7 @@ final class JsonFields {
 
   /**
    * The text of each field that is not null. Unlike Spark's {@code from_json}, it keeps every
-   * digit.
+   * digit. A field that contains an {@link ErrorValue} is a key without a text.
    */
   static Map<String, String> values(String json) throws IOException {
     Map<String, String> values = new HashMap<>();
@@ -54,15 +57,25 @@ final class JsonFields {
       for (String field = parser.nextFieldName(); field != null; field = parser.nextFieldName()) {
         JsonToken token = parser.nextToken();
         if (token.isStructStart()) {
-          int from = (int) parser.currentTokenLocation().getCharOffset();
-          parser.skipChildren();
-          values.put(field, json.substring(from, (int) parser.currentLocation().getCharOffset()));
+          String text = structure(parser, json);
+          values.put(field, hasError(text) ? null : text);
         } else if (token != JsonToken.VALUE_NULL) {
           values.put(field, parser.getText());
         }
       }
     }
     return values;
+  }
+
+  /** Skips an object or array, and returns its text. */
+  private static String structure(JsonParser parser, String json) throws IOException {
+    int from = (int) parser.currentTokenLocation().getCharOffset();
+    parser.skipChildren();
+    return json.substring(from, (int) parser.currentLocation().getCharOffset());
+  }
+
+  private static boolean hasError(String json) {
+    return ErrorValue.occursIn(json.getBytes(UTF_8));
   }
 
   /** The fields of a column of JSON objects, with the types of their values. */
@@ -84,15 +97,19 @@ final class JsonFields {
   private static Iterator<Row> fieldsOfPartition(Iterator<Row> objects) throws IOException {
     Map<String, FieldType> fields = new LinkedHashMap<>();
     while (objects.hasNext()) {
-      try (JsonParser parser = JSON.createParser(objects.next().getString(0))) {
+      String json = objects.next().getString(0);
+      try (JsonParser parser = JSON.createParser(json.toCharArray())) {
         parser.nextToken();
         while (parser.nextToken() == JsonToken.FIELD_NAME) {
           String field = parser.currentName();
           parser.nextToken();
-          if (fields.size() < MAX_FIELDS || fields.containsKey(field)) {
-            fields.merge(field, FieldType.of(parser), FieldType::wider);
+          FieldType type = FieldType.of(parser);
+          if (parser.currentToken().isStructStart() && hasError(structure(parser, json))) {
+            type = FieldType.NULL;
           }
-          parser.skipChildren();
+          if (fields.size() < MAX_FIELDS || fields.containsKey(field)) {
+            fields.merge(field, type, FieldType::wider);
+          }
         }
       }
     }

@@ -205,7 +205,10 @@ final class RowLayout {
           Column text = try_element_at(col("texts"), lit(name));
           Column value = convert(text, DataType.fromDDL(userTypes.getOrDefault(name, own)));
           columns.add(value.as(field.column));
-          unreadable.add(when(text.isNotNull().and(value.isNull()), field.column));
+          unreadable.add(
+              when(
+                  functions.map_contains_key(col("texts"), name).and(value.isNull()),
+                  field.column));
         });
     columns.addAll(
         List.of(

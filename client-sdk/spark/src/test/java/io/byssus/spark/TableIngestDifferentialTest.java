@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.client.changes.ChangeKind;
 import io.byssus.client.changes.DatabaseChange;
+import io.byssus.model.ErrorValue;
 import io.byssus.testkit.RandomRuns;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -148,6 +149,25 @@ final class TableIngestDifferentialTest {
     add(ChangeKind.SNAPSHOT_ENDED, 0, "", "", 0);
     load(name, Instant.now());
     assertEquals(List.of("{c, bigint}"), select("name, typeof(n)", name));
+  }
+
+  @Test
+  void anErrorValueIsUnreadableAndChangesNoType() throws Exception {
+    String name = "lake.tables.errors";
+    String error = new ErrorValue(ErrorValue.TOO_LARGE, "too large").toJson();
+    add(ChangeKind.WRITTEN, 0, "[1]", "{\"n\":1,\"text\":\"a\"}", 0);
+    add(ChangeKind.WRITTEN, 0, "[2]", "{\"n\":" + error + ",\"text\":\"é\"}", 0);
+    add(ChangeKind.WRITTEN, 0, "[3]", "{\"n\":3,\"text\":[" + error + "]}", 0);
+    add(ChangeKind.WRITTEN, 0, "[4]", error, 0);
+    add(ChangeKind.SNAPSHOT_ENDED, 0, "", "", 0);
+    load(name, Instant.now());
+    assertEquals(
+        List.of(
+            "{1, a, bigint, []}",
+            "{3, null, bigint, [text]}",
+            "{null, null, bigint, [*]}",
+            "{null, é, bigint, [n]}"),
+        select("n, text, typeof(n), byssus_unreadable", name).stream().sorted().toList());
   }
 
   @Test

@@ -98,7 +98,7 @@ final class NamespaceSourceTest {
             .get(Key.of("largest"))
             .orElseThrow()
             .valueUtf8()
-            .contains("ROW_TOO_LARGE"));
+            .contains("\"_value\":{\"byssus_error\":{\"code\":\"TOO_LARGE\""));
 
     carts.put(Key.of(new byte[] {(byte) 0xFF}), "tea");
     try (ChangeSubscription changes =

@@ -37,7 +37,6 @@ final class ReplayerLoginTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final String USER = "replayer";
   private static final String PASSWORD = "secret";
-  private static final int TOO_LARGE = 2 << 20;
   private static final ReadOptions LATEST =
       ReadOptions.defaults().withConsistency(Consistency.LINEARIZABLE);
 
@@ -75,13 +74,16 @@ final class ReplayerLoginTest {
             database.execute(
                 "CREATE DATABASE shop",
                 "CREATE TABLE shop.orders (id INT PRIMARY KEY, note LONGTEXT)",
-                "INSERT INTO shop.orders VALUES (1, 'a'), (2, REPEAT('x', " + TOO_LARGE + "))");
+                "INSERT INTO shop.orders VALUES (1, 'a'), (2, 'a')");
             try (NodeRuntime replayer = ReplayerMain.start(config(cluster))) {
               assertTrue(replayer.address().port() > 0);
               client
                   .definitions()
                   .apply(DEFINITIONS.formatted(database.port(), EmbeddedMariaDb.CAPTURE_USER));
               await(() -> assertEquals("{\"id\":1,\"note\":\"a\"}", read(client, "1")));
+              await(() -> assertEquals("{\"id\":2,\"note\":\"a\"}", read(client, "2")));
+              OversizedRecords.write(
+                  cluster.kafka(), "test.changes.shop.1.shop.orders", "{\"id\":2}");
               // Before the update, which could supersede the large row in the sink's batch.
               await(() -> assertTrue(ours(topics).toString().contains("dead-letters")));
               database.execute("UPDATE shop.orders SET note = 'b'");

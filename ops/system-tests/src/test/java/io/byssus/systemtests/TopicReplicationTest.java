@@ -132,6 +132,10 @@ final class TopicReplicationTest {
               var database = EmbeddedMariaDb.start(cluster.directory().resolve("mariadb"));
               ByssusClient client = cluster.client().build()) {
             applyEveryKind(cluster, database, client);
+            String orders = "test.changes.shop.1.shop.orders";
+            await(() -> assertTrue(topics.names().contains(orders)));
+            // This record becomes a dead letter of the sink.
+            OversizedRecords.write(cluster.kafka(), orders, "{\"id\":2}");
             await(() -> assertEquals(List.of(), missing(topics.names())));
             System.out.println("topics: " + new TreeSet<>(topics.names()));
             assertEquals(
@@ -159,11 +163,10 @@ final class TopicReplicationTest {
       TestCluster cluster, EmbeddedMariaDb database, ByssusClient client) throws IOException {
     Path directory = cluster.directory();
     Files.writeString(directory.resolve("secrets/shop"), EmbeddedMariaDb.CAPTURE_PASSWORD);
-    // The second row is too large for the store, and becomes a dead letter of the sink.
     database.execute(
         "CREATE DATABASE shop",
         "CREATE TABLE shop.orders (id INT PRIMARY KEY, note LONGTEXT)",
-        "INSERT INTO shop.orders VALUES (1, 'a'), (2, REPEAT('x', 1100000))");
+        "INSERT INTO shop.orders VALUES (1, 'a')");
     client
         .definitions()
         .apply(

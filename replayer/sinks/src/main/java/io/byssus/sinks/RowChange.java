@@ -46,4 +46,13 @@ public record RowChange(
   public long version() {
     return offset + 1;
   }
+
+  /** The row, or the marker of one whose columns are unknown; empty if the row was deleted. */
+  public Optional<ByteString> json() {
+    return switch (state) {
+      case TableRecord.Written written -> Optional.of(written.row());
+      case TableRecord.TooLarge large -> Optional.of(TableRecord.TooLarge.marker(large.bytes()));
+      default -> Optional.empty();
+    };
+  }
 }

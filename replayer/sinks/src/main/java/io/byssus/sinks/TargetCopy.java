@@ -28,12 +28,9 @@ public interface TargetCopy extends AutoCloseable {
         SinkGeneration sink, int source, TableName table, Supplier<List<String>> keyNames);
   }
 
-  /** Whether sinks receive a row's JSON, as opposed to a marker that the row is too large. */
-  static boolean isDelivered(ByteString json) {
-    // A view stores this in place of a document that its sinks do not receive.
-    var marker =
-        ByteString.copyFromUtf8("{\"" + TableRecord.TooLarge.FIELD + "\":\"ROW_TOO_LARGE\"");
-    return json.size() <= Limits.MAX_VALUE_BYTES && !json.startsWith(marker);
+  /** What sinks receive for a row: its JSON, or a marker if that is too large. */
+  static ByteString delivered(ByteString json) {
+    return json.size() > Limits.MAX_VALUE_BYTES ? TableRecord.TooLarge.marker(json.size()) : json;
   }
 
   /** What the copy should contain for a row; empty if the target cannot store the row. */

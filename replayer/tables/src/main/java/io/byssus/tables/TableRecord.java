@@ -1,6 +1,7 @@
 package io.byssus.tables;
 
 import com.google.protobuf.ByteString;
+import io.byssus.model.ErrorValue;
 import io.byssus.model.Limits;
 import java.time.Instant;
 import java.util.List;
@@ -21,15 +22,15 @@ public sealed interface TableRecord {
   record Written(RowKey key, ByteString row, Optional<Instant> expires) implements TableRecord {}
 
   /**
-   * A row that is larger than the store takes, so that it is not in the record. What was kept of it
-   * is outdated.
+   * A row that exists, but whose columns are not in the record. Before format 6, this is every
+   * oversized row; since then, only one that {@link LargeValues} cannot make fit.
    *
    * @param key what it is found by
    * @param bytes how large it is as JSON
    */
   record TooLarge(RowKey key, long bytes) implements TableRecord {
     /** A field that {@link #marker} has, and no row. */
-    public static final String FIELD = "byssus_error";
+    public static final String FIELD = ErrorValue.FIELD;
 
     /**
      * What a mirror holds in the place of a row that is so large: whoever reads it learns why its

@@ -8,6 +8,7 @@ import io.byssus.client.ByssusClient;
 import io.byssus.client.Key;
 import io.byssus.cluster.NodeRole;
 import io.byssus.mariadb.EmbeddedMariaDb;
+import io.byssus.systemtests.OversizedRecords;
 import io.byssus.systemtests.TestCluster;
 import java.nio.file.Files;
 import java.util.List;
@@ -189,11 +190,13 @@ final class PipelinePagesTest {
 
   @Test
   @Order(4)
-  void aDeadLetterKeepsItsKeyAndIsReplayed() {
+  void aDeadLetterKeepsItsKeyAndIsReplayed() throws Exception {
     BROWSER.open(pipelines + "/Sink/mirror?tab=dead-letters");
     BROWSER.awaitText(".empty", "No dead letters");
-    database.execute(
-        "INSERT INTO shop.files VALUES (9007199254740993, '" + HTML + "', REPEAT('x', 1100000))");
+    OversizedRecords.write(
+        cluster.kafka(),
+        "test.changes.shop.1.shop.files",
+        "{\"id\":\"9007199254740993\",\"name\":\"" + HTML + "\"}");
     BROWSER.awaitText("tbody tr", "shop.files", "9007199254740993", HTML);
     BROWSER.awaitCount("main img", 0);
     BROWSER.screenshot("definition-dead-letters");
@@ -202,7 +205,7 @@ final class PipelinePagesTest {
     BROWSER.screenshot("definition-dead-letter");
     BROWSER.click("Back to the list");
 
-    database.execute("UPDATE shop.files SET body = 'small'");
+    database.execute("INSERT INTO shop.files VALUES (9007199254740993, '" + HTML + "', 'small')");
     BROWSER.click("Replay");
     BROWSER.click("dialog", "Replay");
     BROWSER.awaitText(".empty", "No dead letters");

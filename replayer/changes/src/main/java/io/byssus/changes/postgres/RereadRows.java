@@ -264,9 +264,7 @@ final class RereadRows {
     long table = change.table().oid();
     byte[] row = change.layout().columns(change.event().values());
     if (row.length > Limits.MAX_VALUE_BYTES) {
-      if (current == null || current.length <= Limits.MAX_VALUE_BYTES) {
-        columns.addAll(table, someKeys.get(table));
-      }
+      columns.addAll(table, someKeys.get(table));
       return null;
     }
     Set<String> omitted = change.layout().omitted(change.event().values());

@@ -85,8 +85,8 @@ enum WireFormat {
   };
 
   /**
-   * The length to which values are truncated. A row with such a value is still too large to be
-   * published, even if the text is hexadecimal.
+   * The length to which values are truncated. Such a value is still too large to be published, even
+   * if the text is hexadecimal.
    */
   static final int MAX_TEXT_BYTES = 4 * Limits.MAX_VALUE_BYTES;
 

@@ -6,10 +6,14 @@ import io.byssus.changes.database.RowChange;
 import io.byssus.changes.database.RowJson;
 import io.byssus.model.Limits;
 import io.byssus.tables.ControlRecords;
+import io.byssus.tables.LargeValues;
 import io.byssus.tables.LoggedRow;
 import io.byssus.tables.TableName;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.function.Supplier;
 
 /**
@@ -80,6 +84,27 @@ record Change(String op, byte[] before, Row row, Source source, long millis) {
             change.isReread(),
             change.logged());
     return new Change(op, change.before(), change.row(), source, millis);
+  }
+
+  /** Whether the row, or the previous row, exceeds the limit of a value. */
+  boolean isOversized() {
+    return (before != null && before.length > Limits.MAX_VALUE_BYTES)
+        || (row.columns() != null && row.columns().length > Limits.MAX_VALUE_BYTES);
+  }
+
+  /** Returns this change with error values in place of the largest columns of oversized rows. */
+  Change withoutLargeValues() {
+    try {
+      List<String> key = RowJson.names(row.keyJson());
+      var after = new Row(row.key(), row.keyJson(), fit(row.columns(), key));
+      return new Change(op, fit(before, key), after, source, millis);
+    } catch (IOException e) {
+      throw new UncheckedIOException("a key is not a JSON object", e);
+    }
+  }
+
+  private static byte[] fit(byte[] columns, List<String> key) {
+    return columns == null ? null : LargeValues.fit(columns, Limits.MAX_VALUE_BYTES, key);
   }
 
   /** Writes the change. Rows are most of it, and are not copied through a generator. */

@@ -3,6 +3,7 @@ package io.byssus.changes.source;
 import static io.byssus.changes.database.ChangeStream.SNAPSHOT;
 
 import io.byssus.changes.database.ChangeStream;
+import io.byssus.changes.database.ClusterClients;
 import io.byssus.changes.database.ColumnNotice;
 import io.byssus.changes.database.CommitMark;
 import io.byssus.changes.database.Database;
@@ -114,7 +115,12 @@ public final class ChangeSourceTask extends SourceTask {
               all.putAll(settings);
               return clients.consumer(prefix + "keys", all);
             });
-    out = new TopicRecords(topics, status, table -> holds.columns().missing(table));
+    out =
+        new TopicRecords(
+            topics,
+            status,
+            table -> holds.columns().missing(table),
+            () -> ClusterClients.format(config));
     stream = ChangeStream.partition(config);
     requests = new RequestReader(clients, kafka, topics.requests());
     probes = new ProbeReader(clients.consumer(names.probes(), kafka), topics.probes());

@@ -1,6 +1,7 @@
 package io.byssus.changes.source;
 
 import com.google.common.collect.Sets;
+import io.byssus.model.Formats;
 import io.byssus.model.Limits;
 import io.byssus.tables.CaptureJson;
 import io.byssus.tables.ControlRecords;
@@ -21,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.IntSupplier;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.source.SourceRecord;
 
@@ -37,10 +39,19 @@ final class TopicRecords {
   private final TableTopics topics;
   private final CaptureStatus status;
   private final Function<TableName, Set<String>> missing;
+  private final IntSupplier format;
   private Position reported;
 
-  /** {@code missing} returns the columns that a table had earlier, and no longer has. */
-  TopicRecords(TableTopics topics, CaptureStatus status, Function<TableName, Set<String>> missing) {
+  /**
+   * @param missing returns the columns that a table had earlier, and no longer has
+   * @param format returns the cluster format, which can rise while a task runs
+   */
+  TopicRecords(
+      TableTopics topics,
+      CaptureStatus status,
+      Function<TableName, Set<String>> missing,
+      IntSupplier format) {
+    this.format = format;
     this.missing = missing;
     this.topics = topics;
     this.status = status;
@@ -69,7 +80,8 @@ final class TopicRecords {
     String topic = topics.topic(table);
     int partition = rowKey.partition(topics.partitions());
     byte[] json = change.row().keyJson();
-    byte[] value = change.json();
+    boolean shrinks = change.isOversized() && format.getAsInt() >= Formats.LARGE_VALUES;
+    byte[] value = (shrinks ? change.withoutLargeValues() : change).json();
     Set<String> absent = Sets.union(missing.apply(table), lacking);
     records.add(marked(record(topic, partition, json, value, position), absent));
     if (change.row().columns() == null && change.source().logged() == null) {

@@ -12,10 +12,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** The mirror that a sink's target keeps. */
-record TargetMirror(TargetCopy copy) implements Mirror {
+/**
+ * The mirror that a sink's target keeps.
+ *
+ * @param published converts a row of the source to the row that its topic has
+ */
+record TargetMirror(TargetCopy copy, UnaryOperator<ByteString> published) implements Mirror {
   @Override
   public Map<RowKey, ByteString> read(Collection<RowKey> keys, boolean exact) {
     Map<RowKey, ByteString> digests = new HashMap<>();
@@ -25,7 +30,7 @@ record TargetMirror(TargetCopy copy) implements Mirror {
 
   @Override
   public Optional<ByteString> expected(TableRows.Row row) {
-    return copy.expected(row.key(), row.json()).map(RowDigest::of);
+    return copy.expected(row.key(), published.apply(row.json())).map(RowDigest::of);
   }
 
   @Override

@@ -1,10 +1,13 @@
 package io.byssus.changes.verify;
 
+import com.google.protobuf.ByteString;
 import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.source.TableRows;
 import io.byssus.definitions.family.OperationTask;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.model.Formats;
+import io.byssus.model.Limits;
 import io.byssus.proto.definitions.v1.PartStatus.Reason;
 import io.byssus.proto.operations.v1.OperationProgress;
 import io.byssus.runtime.kafka.KafkaClients;
@@ -15,6 +18,7 @@ import io.byssus.sinks.SinkSpec;
 import io.byssus.sinks.TargetCopy;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.LargeValues;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.SnapshotRequests;
@@ -27,6 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /** The operation that compares the tables of a sink with their mirrors. */
 public final class Verification {
@@ -155,7 +160,7 @@ public final class Verification {
           new TableComparison(
                   view.documents(),
                   documents,
-                  new TargetMirror(copy),
+                  new TargetMirror(copy, UnaryOperator.identity()),
                   documents,
                   repair(view.documents()).map(any -> documents::writeAgain),
                   now -> report(now.compared(), now.left()))
@@ -171,8 +176,16 @@ public final class Verification {
   private void compare(TableName table, TableRows rows)
       throws DatabaseException, InterruptedException {
     try (TargetCopy copy = openCopy(table, rows::keyNames)) {
-      compare(table, rows, new TargetMirror(copy));
+      compare(table, rows, new TargetMirror(copy, row -> published(row, rows)));
     }
+  }
+
+  private ByteString published(ByteString row, TableRows rows) {
+    return row.size() > Limits.MAX_VALUE_BYTES
+            && context.format().getAsInt() >= Formats.LARGE_VALUES
+        ? ByteString.copyFrom(
+            LargeValues.fit(row.toByteArray(), Limits.MAX_VALUE_BYTES, rows.keyNames()))
+        : row;
   }
 
   private TargetCopy openCopy(TableName table, Supplier<List<String>> keyNames) {

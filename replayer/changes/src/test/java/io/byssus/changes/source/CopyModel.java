@@ -12,6 +12,7 @@ import io.byssus.changes.database.SnapshotRate;
 import io.byssus.changes.database.TableCopy;
 import io.byssus.changes.database.TableNotice;
 import io.byssus.changes.source.TopicRecords.Position;
+import io.byssus.model.Formats;
 import io.byssus.tables.Probe;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.StaleColumns;
@@ -226,7 +227,8 @@ final class CopyModel {
   private final class Task implements ModelStream {
     private final TableTopics topics = new ModelTopics(TABLE, () -> topicEnd);
     private final CaptureStatus status = CaptureStatus.start("model");
-    private final TopicRecords out = new TopicRecords(topics, status, any -> Set.of());
+    private final TopicRecords out =
+        new TopicRecords(topics, status, any -> Set.of(), () -> Formats.HIGHEST);
     private final CopyProgress progress = new CopyProgress(offsets.getOrDefault(STREAM, Map.of()));
     private final DueCopies due = new DueCopies(() -> nanos, progress);
     private final TableCopies copies;

@@ -4,7 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.changes.database.ClusterClients;
 import io.byssus.mariadb.EmbeddedMariaDb;
+import io.byssus.model.Formats;
+import io.byssus.tables.LargeValues;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.TableName;
 import java.nio.file.Path;
@@ -52,6 +55,12 @@ class FaultsInSourceTest {
       Capture.Written huge = all.get(all.size() - 2);
       assertTrue(huge.value().contains("\"after\":null,\"too_large\":2000"), huge.value());
       assertTrue(all.get(all.size() - 1).value().contains("{\"w\":8,\"id\":3,\"v\":\"c\"}"));
+      try (var upgraded = ClusterClients.register(capture.config(), null, () -> Formats.HIGHEST)) {
+        database.execute("UPDATE altered.t SET w = 5 WHERE id = 1");
+        String row = "{\"w\":%d,\"id\":1,\"v\":" + LargeValues.ERROR.toJson() + "}";
+        String change = "\"before\":" + row.formatted(7) + ",\"after\":" + row.formatted(5);
+        capture.until(r -> r.value() != null && r.value().contains(change));
+      }
       database.execute("TRUNCATE altered.t", "INSERT INTO altered.t VALUES (9, 4, 'd')");
       all = capture.until(r -> r.key().equals("{\"id\":4}"));
       assertEquals(Map.of("4", "{\"w\":9,\"id\":4,\"v\":\"d\"}"), Mirror.of(table, all));

@@ -6,6 +6,7 @@ import io.byssus.changes.database.CopyRequest;
 import io.byssus.changes.database.SnapshotRate;
 import io.byssus.changes.database.TableCopy;
 import io.byssus.changes.source.TopicRecords.Position;
+import io.byssus.model.Formats;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TableRecord;
@@ -64,7 +65,7 @@ final class MissingTableTest {
             database,
             topics,
             null,
-            new TopicRecords(topics, status, any -> Set.of()),
+            new TopicRecords(topics, status, any -> Set.of(), () -> Formats.HIGHEST),
             status,
             new DueCopies(() -> 0, new CopyProgress(Map.of())),
             new SnapshotRate(0, 1, () -> 0),

@@ -14,7 +14,6 @@ import io.byssus.client.StoredRecord;
 import io.byssus.model.Limits;
 import io.byssus.sinks.TargetCopy;
 import io.byssus.tables.RowKey;
-import io.byssus.tables.TableRecord;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -48,8 +47,7 @@ final class NamespaceMirror implements TargetCopy {
     if (key.bytes() > Limits.MAX_KEY_BYTES) {
       return Optional.empty();
     }
-    return Optional.of(
-        json.size() > Limits.MAX_VALUE_BYTES ? TableRecord.TooLarge.marker(json.size()) : json);
+    return Optional.of(TargetCopy.delivered(json));
   }
 
   @Override

@@ -36,7 +36,7 @@ final class SearchCopy implements TargetCopy {
   @Override
   public Optional<ByteString> expected(RowKey key, ByteString json) {
     boolean fits = SearchIndex.id(key).getBytes(UTF_8).length <= SearchIndex.MAX_ID_BYTES;
-    return fits && TargetCopy.isDelivered(json) ? Optional.of(json) : Optional.empty();
+    return fits ? Optional.of(SearchDocument.of(TargetCopy.delivered(json))) : Optional.empty();
   }
 
   @Override

@@ -61,9 +61,10 @@ final class SearchIndex {
   /** What is asked for one row, and the row. */
   private record Operation(RowChange row, boolean deletes, ByteString lines) {
     static Operation of(RowChange row, String rule) {
-      return row.state() instanceof TableRecord.Written written
-          ? new Operation(row, false, action("index", row, rule).concat(written.row()).concat(END))
-          : deletion(row);
+      return row.json()
+          .map(json -> action("index", row, rule).concat(SearchDocument.of(json)).concat(END))
+          .map(lines -> new Operation(row, false, lines))
+          .orElseGet(() -> deletion(row));
     }
 
     /** Of equal versions the deletion wins. */

@@ -52,7 +52,7 @@ record RedisCopy(
 
   @Override
   public Optional<ByteString> expected(RowKey key, ByteString json) {
-    return Optional.of(json).filter(TargetCopy::isDelivered);
+    return Optional.of(TargetCopy.delivered(json));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.byssus.sinks.redis;
 
+import com.google.protobuf.ByteString;
 import io.byssus.definitions.family.Ownership;
 import io.byssus.model.XxHash64;
 import io.byssus.sinks.RefusedRow;
@@ -91,8 +92,7 @@ record RedisWriter(
       }
       sent.add(row);
       arguments.add(version(row.version()));
-      arguments.add(
-          row.state() instanceof TableRecord.Written written ? written.row().toStringUtf8() : "");
+      arguments.add(row.json().map(ByteString::toStringUtf8).orElse(""));
       arguments.add(owner(from.table(), row.key()));
       if (row.state() instanceof TableRecord.TooLarge large) {
         refused.add(

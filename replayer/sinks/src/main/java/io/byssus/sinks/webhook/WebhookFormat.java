@@ -108,16 +108,16 @@ final class WebhookFormat implements TrackerFormat {
 
   @Override
   public Optional<ByteString> output(TableRecord row, byte[] key, byte[] value) {
-    if (row instanceof TableRecord.TooLarge large) {
-      return Optional.of(tooLarge("row", large.bytes()));
-    }
-    ByteString body = body(((TableRecord.Written) row).row());
-    return Optional.of(body.size() > Limits.MAX_VALUE_BYTES ? tooLarge("body", body.size()) : body);
-  }
-
-  private static ByteString tooLarge(String what, long bytes) {
-    return ByteString.copyFromUtf8(
-        "the " + what + " has " + bytes + " bytes; the limit is " + Limits.MAX_VALUE_BYTES);
+    ByteString body =
+        body(
+            row instanceof TableRecord.TooLarge large
+                ? TableRecord.TooLarge.marker(large.bytes())
+                : ((TableRecord.Written) row).row());
+    return Optional.of(
+        body.size() > Limits.MAX_VALUE_BYTES
+            ? ByteString.copyFromUtf8(
+                "the body has " + body.size() + " bytes; the limit is " + Limits.MAX_VALUE_BYTES)
+            : body);
   }
 
   private ByteString body(ByteString row) {

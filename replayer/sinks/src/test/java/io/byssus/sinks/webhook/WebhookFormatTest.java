@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.byssus.expressions.ValueType;
+import io.byssus.model.ErrorValue;
 import io.byssus.sinks.delivery.Change;
 import io.byssus.sinks.delivery.Delivery;
 import io.byssus.sinks.tracking.TrackerPlan;
@@ -64,11 +65,13 @@ class WebhookFormatTest {
     send(KEY, "{\"op\":\"u\",\"after\":{\"a\":2}}");
     send(KEY, "{\"op\":\"u\",\"after\":null,\"too_large\":2000000}");
     send(KEY, null);
+    String unknown =
+        new ErrorValue(ErrorValue.TOO_LARGE, "the row or document exceeds its size limit").toJson();
     assertEquals(
         List.of(
             "CREATED true {\"n\":[2,null]}",
             "UPDATED false {\"n\":[3,null]}",
-            "TOO_LARGE false the row has 2000000 bytes; the limit is 1048576",
+            "UPDATED false {\"n\":[" + unknown + "," + unknown + "]}",
             "DELETED false "),
         changes());
     assertTrue(format.problem().startsWith("row.missing"));

@@ -84,6 +84,8 @@ final class ChangeReader {
     change.setKind(deleted ? ChangeKind.DELETED : ChangeKind.WRITTEN);
     if (record instanceof TableRecord.Written written) {
       written.expires().ifPresent(time -> change.setExpiresMs(time.toEpochMilli()));
+    } else if (record instanceof TableRecord.TooLarge large) {
+      change.setAfterBytes(TableRecord.TooLarge.marker(large.bytes()));
     }
     CommitPosition committed = CommitPosition.UNKNOWN;
     if (value != null) {
