@@ -1,6 +1,7 @@
 package io.byssus.expressions;
 
 import com.google.protobuf.NullValue;
+import io.byssus.model.ErrorValue;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,9 +31,11 @@ public final class ExpressionTree {
   }
 
   /**
-   * Computes the object, for {@link JsonValues#write}. A leaf whose expression fails is null.
+   * Computes the object, for {@link JsonValues#write}. A leaf whose expression fails is an {@link
+   * ErrorValue}. As in SQL, it is null if only a null or an absent field caused the failure.
    *
-   * @param failed receives the message of each failure
+   * @param failed receives the message of each failure, and of each absent field, whose name may be
+   *     misspelt
    */
   public Object evaluate(Map<String, Object> variables, Consumer<String> failed) {
     return mapLeaves(root, leaf -> evaluate((CelExpression) leaf, variables, failed));
@@ -47,8 +50,11 @@ public final class ExpressionTree {
           ? value
           : JsonValues.Written.of(value);
     } catch (IllegalArgumentException e) {
-      failed.accept(e.getMessage());
-      return NullValue.NULL_VALUE;
+      boolean isNull = leaf.isNull(e, variables);
+      if (!isNull || e instanceof MissingFieldException) {
+        failed.accept(e.getMessage());
+      }
+      return isNull ? NullValue.NULL_VALUE : leaf.errorValue(e).toMap();
     }
   }
 

@@ -83,6 +83,12 @@ public record Comparison(Kind kind, String source, String collation) {
         : Optional.empty();
   }
 
+  /** Whether a value may be another integer than the one that was written. */
+  static boolean isRounded(Object value) {
+    return QuotedNumber.asStored(value) instanceof Double number
+        && Math.abs(number) >= MIN_INEXACT_DOUBLE;
+  }
+
   /** The shortest decimal form; empty if the text is not a number. */
   private static Optional<String> number(String text) {
     if (!DECIMAL.matcher(text).matches()) {

@@ -1,6 +1,7 @@
 package io.byssus.views.pipeline;
 
 import com.google.protobuf.ByteString;
+import io.byssus.expressions.JsonValues;
 import io.byssus.tables.RowKey;
 import io.byssus.views.spec.ViewJoin;
 import java.util.Collection;
@@ -99,8 +100,13 @@ public final class DocumentBuilder {
         atOnce = Math.min(MOST_AT_ONCE, 2 * atOnce);
       }
       Map<RowKey, Optional<byte[]>> documents = new LinkedHashMap<>();
-      some.forEach(
-          id -> documents.put(id, Optional.ofNullable(found.get().get(id)).map(template::write)));
+      for (RowKey id : some) {
+        documents.put(
+            id,
+            Optional.ofNullable(found.get().get(id))
+                .map(template::write)
+                .or(() -> rows.error(id).map(error -> JsonValues.write(error.toMap()))));
+      }
       parts.accept(documents);
     }
   }

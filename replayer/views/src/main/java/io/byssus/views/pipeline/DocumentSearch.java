@@ -106,7 +106,8 @@ final class DocumentSearch {
       Collection<Reference> references =
           place.references.orElseGet(() -> references(place.id(), read.get(place.id())));
       for (Reference reference : references) {
-        if (reference.link().equals(place.node.link())) {
+        if (reference.link().equals(place.node.link())
+            && !reference.target().equals(UnknownKeys.TARGET)) {
           up(place, reference.target());
         }
       }

@@ -1,5 +1,6 @@
 package io.byssus.views.pipeline;
 
+import com.google.common.collect.ForwardingMap;
 import com.google.protobuf.NullValue;
 import io.byssus.client.views.DocumentFunction;
 import io.byssus.definitions.family.Plugins;
@@ -9,7 +10,9 @@ import io.byssus.expressions.JsonNumbers;
 import io.byssus.expressions.JsonValues;
 import io.byssus.expressions.MissingRow;
 import io.byssus.expressions.QuotedNumber;
-import io.byssus.tables.TableRecord.TooLarge;
+import io.byssus.model.ErrorValue;
+import io.byssus.model.Limits;
+import io.byssus.tables.LargeValues;
 import io.byssus.views.spec.RowExpression;
 import io.byssus.views.spec.ViewSpec;
 import java.math.BigDecimal;
@@ -25,9 +28,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Makes a document of a root row and what is joined to it. An expression that comes to nothing,
- * such as one that adds to a column that is NULL, makes a null; a class of others that throws makes
- * a marker. For one thread at a time, as such a class is.
+ * Makes a document of a root row and what is joined to it. A field whose expression fails is an
+ * {@link ErrorValue}, and so are the largest fields of an oversized document. A plug-in class that
+ * throws makes a marker. For one thread at a time, as such a class is.
  */
 public final class DocumentTemplate {
   private final Optional<ExpressionTree> compiled;
@@ -89,30 +92,31 @@ public final class DocumentTemplate {
       return apply(function.get(), row);
     }
     try {
-      return write(
+      return json(
           compiled
               .map(tree -> tree.evaluate(RowExpression.variables(row), this::failed))
-              .orElse(row),
-          row);
+              .orElse(row));
     } catch (IllegalArgumentException e) {
       // A row can hold a number such as 1e999, which is read as an infinity.
       return marker(e.getMessage() + "; correct the row, or select its other fields in 'document'");
     }
   }
 
-  /** Copies the error of a root row without columns, whose null fields would look like data. */
-  private static byte[] write(Object document, Map<String, Object> row) {
-    if (row.get(TooLarge.FIELD) instanceof String error && document instanceof Map<?, ?> fields) {
-      Map<Object, Object> marked = new LinkedHashMap<>(Map.of(TooLarge.FIELD, error));
-      fields.forEach(marked::putIfAbsent);
-      return JsonValues.write(marked);
+  private byte[] json(Object document) {
+    byte[] whole = JsonValues.write(document);
+    byte[] json = LargeValues.fit(whole, Limits.MAX_VALUE_BYTES, List.of());
+    if (json.length < whole.length) {
+      failed(
+          ("a document has %d bytes and the limit is %d, so its largest fields are errors; select"
+                  + " fewer columns in 'document', or set a limit on the view's 'many' joins")
+              .formatted(whole.length, Limits.MAX_VALUE_BYTES));
     }
-    return JsonValues.write(document);
+    return json;
   }
 
   private byte[] apply(DocumentFunction made, Map<String, Object> row) {
     try {
-      return write(Objects.requireNonNull(made.apply(plain(row)), "it returned null"), row);
+      return json(Objects.requireNonNull(made.apply(plain(row)), "it returned null"));
     } catch (Plugins.Suspended e) {
       throw e;
     } catch (Exception | Error e) {
@@ -132,7 +136,32 @@ public final class DocumentTemplate {
   private static Map<String, Object> plain(Map<?, ?> row) {
     Map<String, Object> copy = new LinkedHashMap<>();
     row.forEach((name, value) -> copy.put((String) name, plainValue(value)));
-    return copy;
+    return ErrorValue.is(copy) || copy.values().stream().anyMatch(ErrorValue::is)
+        ? new PartialRow(copy)
+        : copy;
+  }
+
+  /** Fails a class that reads an unknown column, which it could otherwise mistake for data. */
+  private static final class PartialRow extends ForwardingMap<String, Object> {
+    private final Map<String, Object> columns;
+
+    PartialRow(Map<String, Object> columns) {
+      this.columns = columns;
+    }
+
+    @Override
+    protected Map<String, Object> delegate() {
+      return columns;
+    }
+
+    @Override
+    public Object get(Object column) {
+      Optional<ErrorValue> error = ErrorValue.ofMember(columns, String.valueOf(column));
+      if (error.isPresent() && !ErrorValue.FIELD.equals(column)) {
+        throw new IllegalStateException(column + " is an error value: " + error.get().message());
+      }
+      return columns.get(column);
+    }
   }
 
   private static Object plainValue(Object value) {

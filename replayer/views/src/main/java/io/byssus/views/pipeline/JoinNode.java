@@ -1,6 +1,7 @@
 package io.byssus.views.pipeline;
 
 import io.byssus.expressions.MissingRow;
+import io.byssus.views.pipeline.RowFilter.Verdict;
 import io.byssus.views.spec.ViewJoin;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -102,8 +103,8 @@ final class JoinNode {
     return join.orElseThrow();
   }
 
-  /** Whether a row passes the filter. */
-  boolean holds(Map<String, Object> row) {
-    return where.isEmpty() || where.get().holds(row);
+  /** Applies the filter to a row. */
+  Verdict test(Map<String, Object> row) {
+    return where.isEmpty() ? Verdict.PASSES : where.get().test(row);
   }
 }

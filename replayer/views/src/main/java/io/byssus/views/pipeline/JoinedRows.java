@@ -1,11 +1,12 @@
 package io.byssus.views.pipeline;
 
 import com.google.protobuf.ByteString;
+import io.byssus.model.ErrorValue;
 import io.byssus.tables.RowKey;
 import io.byssus.views.pipeline.DocumentBuilder.RowLoader;
+import io.byssus.views.pipeline.RowFilter.Verdict;
 import io.byssus.views.pipeline.RowStore.Referring;
 import io.byssus.views.pipeline.RowStore.StoredRow;
-import io.byssus.views.spec.ViewJoin;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -15,10 +16,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * Reads root rows with all that is joined to them, one level of joins after the other. What is
- * joined stands in the row above under the join's name.
+ * joined stands in the row above under the join's name. If it is unknown which rows a join has, an
+ * {@link ErrorValue} is there instead.
  */
 final class JoinedRows {
   /** Of all lists together, in one call. */
@@ -47,8 +50,18 @@ final class JoinedRows {
 
   private final Map<Integer, Boolean> hasWeights = new HashMap<>();
 
+  /** The root rows on which {@code where} or {@code having} has failed. */
+  private final Map<RowKey, ErrorValue> failed = new HashMap<>();
+
   /** A row in the tree. */
-  private record Place(JoinNode node, RowId id, Map<String, Object> row) {}
+  private record Place(JoinNode node, RowId id, Map<String, Object> row) {
+    void put(JoinNode joined, Object value) {
+      row.put(joined.join().name(), value);
+    }
+  }
+
+  /** A row that the row above refers to by its key, and that is yet to be read. */
+  private record OpenRow(JoinNode node, Place above, RowId target) {}
 
   /**
    * A list that is being filled.
@@ -87,7 +100,7 @@ final class JoinedRows {
     List<Place> level = new ArrayList<>();
     for (RowId id : bytes() > mostBytes ? List.<RowId>of() : wanted) {
       Map<String, Object> row = row(id);
-      if (row != null && root.holds(row)) {
+      if (row != null && passes(root.test(row), error -> failed.put(id.key(), error))) {
         roots.put(id.key(), row);
         level.add(new Place(root, id, row));
       }
@@ -102,8 +115,21 @@ final class JoinedRows {
     if (bytes() > mostBytes) {
       return Optional.empty();
     }
-    roots.values().removeIf(row -> !plan.keeps(row));
+    roots
+        .entrySet()
+        .removeIf(
+            one -> !passes(plan.keeps(one.getValue()), error -> failed.put(one.getKey(), error)));
     return Optional.of(roots);
+  }
+
+  /** Why it is unknown whether a root row that {@link #read} has omitted has a document. */
+  Optional<ErrorValue> error(RowKey root) {
+    return Optional.ofNullable(failed.get(root));
+  }
+
+  private static boolean passes(Verdict verdict, Consumer<ErrorValue> failed) {
+    verdict.error().ifPresent(failed);
+    return verdict.passes();
   }
 
   /** How much was read. */
@@ -137,23 +163,31 @@ final class JoinedRows {
   /** Joins rows to those of a level; returns those that have joins themselves. */
   private List<Place> join(List<Place> level) {
     List<Place> next = new ArrayList<>();
-    Map<JoinNode, List<Place>> ones = new LinkedHashMap<>();
+    List<OpenRow> ones = new ArrayList<>();
     List<OpenList> lists = new ArrayList<>();
     for (Place above : level) {
+      List<Object> initial = new ArrayList<>();
       for (JoinNode node : above.node.joins()) {
-        if (node.isValue()) {
-          target(node, above)
-              .ifPresent(value -> lists.add(OpenList.of(node.joins().get(0), above, value)));
-        } else if (node.isMany()) {
+        Object value = node.join().many() ? List.of() : node.missing();
+        if (node.isMany()) {
           lists.add(OpenList.of(node, above, above.id));
         } else {
-          ones.computeIfAbsent(node, none -> new ArrayList<>()).add(above);
+          Link link = node.link();
+          Optional<RowId> target = link.target(above.row).map(key -> new RowId(link.to(), key));
+          if (target.isEmpty()) {
+            value = link.keyError(above.row).<Object>map(ErrorValue::toMap).orElse(value);
+          } else if (node.isValue()) {
+            lists.add(OpenList.of(node.joins().get(0), above, target.get()));
+          } else {
+            ones.add(new OpenRow(node, above, target.get()));
+          }
         }
+        initial.add(value);
       }
       // Only now: a join may have the name of a referenced column. The fields are in the order
       // of the definition.
-      for (JoinNode node : above.node.joins()) {
-        above.row.put(node.join().name(), node.join().many() ? List.of() : node.missing());
+      for (int i = 0; i < initial.size(); i++) {
+        above.put(above.node.joins().get(i), initial.get(i));
       }
     }
     joinOnes(ones, next);
@@ -164,25 +198,15 @@ final class JoinedRows {
     return next;
   }
 
-  private void joinOnes(Map<JoinNode, List<Place>> ones, List<Place> next) {
-    Set<RowId> wanted = new LinkedHashSet<>();
-    ones.forEach(
-        (node, places) -> places.forEach(above -> target(node, above).ifPresent(wanted::add)));
-    read(wanted);
-    ones.forEach(
-        (node, places) -> {
-          for (Place above : places) {
-            Map<String, Object> row =
-                target(node, above)
-                    .map(id -> joined(node, id, Optional.empty(), next))
-                    .orElse(null);
-            above.row.put(node.join().name(), row == null ? node.missing() : row);
-          }
-        });
-  }
-
-  private static Optional<RowId> target(JoinNode node, Place above) {
-    return node.link().reference(above.row).map(Reference::row);
+  private void joinOnes(List<OpenRow> ones, List<Place> next) {
+    read(ones.stream().map(OpenRow::target).distinct().toList());
+    for (OpenRow one : ones) {
+      Consumer<ErrorValue> fails = error -> one.above.put(one.node, error.toMap());
+      Map<String, Object> row = joined(one.node, one.target, Optional.empty(), next, fails);
+      if (row != null) {
+        one.above.put(one.node, row);
+      }
+    }
   }
 
   private void read(Collection<RowId> wanted) {
@@ -198,9 +222,14 @@ final class JoinedRows {
    *
    * @param expected what the row must refer to: a reference to the row above may be of an earlier
    *     state of it; empty: the row above refers to this one
+   * @param fails receives the reason if it is unknown whether or where the row counts
    */
   private Map<String, Object> joined(
-      JoinNode node, RowId id, Optional<Reference> expected, List<Place> next) {
+      JoinNode node,
+      RowId id,
+      Optional<Reference> expected,
+      List<Place> next,
+      Consumer<ErrorValue> fails) {
     if (bytes() > mostBytes) {
       return null;
     }
@@ -215,8 +244,13 @@ final class JoinedRows {
         shared.put(id, row);
       }
     }
-    if ((expected.isPresent() && !node.link().reference(row).equals(expected))
-        || !node.holds(row)) {
+    if ((expected.isPresent() && !node.link().references(row).contains(expected.get()))
+        || !passes(node.test(row), fails)) {
+      return null;
+    }
+    Optional<ErrorValue> unordered = node.link().orderError(row);
+    if (unordered.isPresent()) {
+      fails.accept(unordered.get());
       return null;
     }
     usedBytes += RowReader.bytes(stored.get(id));
@@ -252,12 +286,16 @@ final class JoinedRows {
       OpenList list = lists.get(i);
       List<String> referring = found.get(i);
       int asked = Math.min(share, list.page);
-      for (int n = 0; n < referring.size() && left(list) > 0; n++) {
-        add(list, referring.get(n), next);
+      List<ErrorValue> errors = new ArrayList<>();
+      for (int n = 0; n < referring.size() && left(list) > 0 && errors.isEmpty(); n++) {
+        add(list, referring.get(n), next, errors::add);
       }
-      ViewJoin join = list.node.join();
+      if (!errors.isEmpty()) {
+        list.above.put(list.node, errors.getFirst().toMap());
+        continue;
+      }
       if (!list.items.isEmpty()) {
-        list.above.row.put(join.name(), join.many() ? list.items : list.items.get(0));
+        list.above.put(list.node, list.node.join().many() ? list.items : list.items.get(0));
       }
       if (left(list) > 0 && referring.size() == asked) {
         open.add(
@@ -277,11 +315,11 @@ final class JoinedRows {
     return list.node.limit() - list.items.size();
   }
 
-  private void add(OpenList list, String text, List<Place> next) {
+  private void add(OpenList list, String text, List<Place> next, Consumer<ErrorValue> fails) {
     Link link = list.node.link();
     RowId id = new RowId(list.node.table(), link.key(text));
     var expected = new Reference(link, link.order(text), list.target.key());
-    Map<String, Object> row = joined(list.node, id, Optional.of(expected), next);
+    Map<String, Object> row = joined(list.node, id, Optional.of(expected), next, fails);
     if (row != null) {
       list.items.add(row);
     }

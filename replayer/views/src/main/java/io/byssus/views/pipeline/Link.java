@@ -2,6 +2,7 @@ package io.byssus.views.pipeline;
 
 import io.byssus.expressions.QuotedNumber;
 import io.byssus.expressions.ValueType;
+import io.byssus.model.ErrorValue;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.types.OrderedText;
 import io.byssus.tables.types.ReleasedValues;
@@ -33,22 +34,73 @@ public record Link(
     Optional<String> orderBy,
     Optional<TableType> type) {
 
-  /** What a row refers to by these columns; empty if one is NULL, or no row has such a key. */
-  Optional<Reference> reference(Map<String, Object> row) {
+  /** Every order of a value lies between these. */
+  private static final List<String> BOTH_ENDS = List.of("", "~");
+
+  /**
+   * What a row refers to by these columns. If its place in the order is unknown, it has a reference
+   * at each end of the list, so that a limit cannot hide the row.
+   */
+  List<Reference> references(Map<String, Object> row) {
+    Optional<RowKey> target = target(row);
+    if (target.isEmpty()) {
+      return List.of();
+    }
+    if (orderError(row).isPresent()) {
+      return BOTH_ENDS.stream().map(end -> new Reference(this, end, target.get())).toList();
+    }
+    String order = orderBy.map(column -> order(row.get(column), column)).orElse("");
+    return List.of(new Reference(this, order, target.get()));
+  }
+
+  /** The key that a row refers to; empty if a column is NULL, or has a {@link #keyError}. */
+  Optional<RowKey> target(Map<String, Object> row) {
+    return anyTarget(row).filter(RowId::fits);
+  }
+
+  private Optional<RowKey> anyTarget(Map<String, Object> row) {
     List<String> key = new ArrayList<>(columns.size());
     for (int i = 0; i < columns.size(); i++) {
       Optional<String> value = comparisons.get(i).normalize(row, columns.get(i));
-      if (value.isEmpty()) {
+      if (value.isEmpty() || ErrorValue.ofMember(row, columns.get(i)).isPresent()) {
         return Optional.empty();
       }
       key.add(value.get());
     }
-    RowKey target = to == ViewPlan.VALUES ? new RowKey(Digests.of(key), "") : RowKey.of(key);
-    if (!RowId.fits(target)) {
-      return Optional.empty();
+    return Optional.of(to == ViewPlan.VALUES ? new RowKey(Digests.of(key), "") : RowKey.of(key));
+  }
+
+  /** Whether a row without a {@link #target} may refer to any row. A long key refers to none. */
+  boolean mayReferToAny(Map<String, Object> row) {
+    return anyTarget(row).isEmpty() && keyError(row).isPresent();
+  }
+
+  /** Why it is unknown what a row without a {@link #target} refers to; empty if to nothing. */
+  Optional<ErrorValue> keyError(Map<String, Object> row) {
+    Optional<ErrorValue> error = Optional.empty();
+    for (int i = 0; i < columns.size(); i++) {
+      String column = columns.get(i);
+      Optional<ErrorValue> unknown = ErrorValue.ofMember(row, column);
+      if (unknown.isPresent()) {
+        error = unknown;
+      } else if (Comparison.isRounded(row.get(column))) {
+        error =
+            unusable(ErrorValue.EVALUATION_FAILED, "is a floating-point number of 2^53 or more");
+      } else if (comparisons.get(i).normalize(row, column).isEmpty()) {
+        return Optional.empty();
+      }
     }
-    String order = orderBy.map(column -> order(row.get(column), column)).orElse("");
-    return Optional.of(new Reference(this, order, target));
+    return error.or(
+        () -> unusable(ErrorValue.TOO_LARGE, "exceeds " + RowId.MOST_KEY_BYTES + " bytes"));
+  }
+
+  private Optional<ErrorValue> unusable(String code, String why) {
+    return Optional.of(new ErrorValue(code, "the join key " + columns + " " + why));
+  }
+
+  /** Why a row's place in the order is unknown. */
+  Optional<ErrorValue> orderError(Map<String, Object> row) {
+    return orderBy.flatMap(column -> ErrorValue.ofMember(row, column));
   }
 
   private String order(Object value, String column) {

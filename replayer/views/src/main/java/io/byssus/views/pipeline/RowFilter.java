@@ -1,43 +1,53 @@
 package io.byssus.views.pipeline;
 
 import io.byssus.expressions.CelExpression;
-import io.byssus.expressions.CostLimitException;
+import io.byssus.expressions.MissingFieldException;
+import io.byssus.model.ErrorValue;
 import io.byssus.views.spec.RowExpression;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** The {@code where} of a view or of a join. Thread-safe. */
 final class RowFilter {
   private final CelExpression condition;
   private final Consumer<String> failures;
+  private final Consumer<String> absences;
 
   /**
-   * Compiles a filter.
+   * The result for a row.
    *
-   * @param numbers see {@link ViewLayout#hasNumbers}
-   * @param failures receives the reason of each failure
+   * @param error why it is unknown whether the row passes
    */
-  RowFilter(String text, boolean numbers, Consumer<String> failures) {
-    this(RowExpression.of(text, numbers, true), failures);
+  record Verdict(boolean passes, Optional<ErrorValue> error) {
+    static final Verdict PASSES = new Verdict(true, Optional.empty());
+    static final Verdict EXCLUDED = new Verdict(false, Optional.empty());
   }
 
-  RowFilter(CelExpression condition, Consumer<String> failures) {
+  /**
+   * @param failures receives the reason of each verdict with an error
+   * @param absences receives the reason if a row is excluded because it lacks a field
+   */
+  RowFilter(CelExpression condition, Consumer<String> failures, Consumer<String> absences) {
     this.condition = condition;
     this.failures = failures;
+    this.absences = absences;
   }
 
-  /** Whether a row passes. If the filter fails, the row does not pass. */
-  boolean holds(Map<String, Object> row) {
+  /** As in SQL, an operation on a null or an absent field excludes the row, and is not an error. */
+  Verdict test(Map<String, Object> row) {
+    Map<String, Object> variables = RowExpression.variables(row);
     try {
-      return condition.holds(RowExpression.variables(row));
-    } catch (CostLimitException e) {
-      failures.accept(e.getMessage());
+      return condition.holds(variables) ? Verdict.PASSES : Verdict.EXCLUDED;
     } catch (IllegalArgumentException e) {
-      // As in SQL, an operation on NULL is not an error.
-      if (!condition.failsOnlyOnNull(RowExpression.variables(row))) {
+      if (!condition.isNull(e, variables)) {
         failures.accept(e.getMessage());
+        return new Verdict(false, Optional.of(condition.errorValue(e)));
       }
+      if (e instanceof MissingFieldException) {
+        absences.accept(e.getMessage());
+      }
+      return Verdict.EXCLUDED;
     }
-    return false;
   }
 }

@@ -3,8 +3,9 @@ package io.byssus.views.pipeline;
 import com.google.protobuf.ByteString;
 import io.byssus.expressions.JsonValues;
 import io.byssus.expressions.ValueType;
-import io.byssus.tables.TableRecord;
+import io.byssus.model.ErrorValue;
 import io.byssus.tables.types.TableType;
+import io.byssus.views.pipeline.RowFilter.Verdict;
 import io.byssus.views.spec.ViewJoin;
 import io.byssus.views.spec.ViewSpec;
 import io.byssus.views.spec.ViewTable;
@@ -16,7 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Consumer;
 
 /**
  * The tables of a view with their joins, and the columns by which rows find each other. Numbers
@@ -35,17 +35,25 @@ public final class ViewPlan {
   static final int VALUES = -1;
 
   private final ViewLayout layout;
+
+  /** Whether a table has no schema, so that its rows can lack fields. */
+  private final boolean optionalFields;
+
   private final List<ViewTable> tables = new ArrayList<>();
   private final List<Link> links = new ArrayList<>();
   private final List<JoinNode> nodes = new ArrayList<>();
   private final Optional<RowFilter> having;
   private final LongAdder filterFailures = new LongAdder();
+  private final LongAdder unknownKeys = new LongAdder();
   private volatile String filterProblem = "";
   private volatile String problem = "";
 
   /** Plans a view. */
   public ViewPlan(ViewSpec spec, ViewLayout layout) {
     this.layout = layout;
+    optionalFields =
+        spec.tables()
+            .anyMatch(table -> table.isDerived() || layout.schemaless().contains(table.source()));
     JoinNode root =
         new JoinNode(
             0,
@@ -57,13 +65,13 @@ public final class ViewPlan {
                 spec.where(),
                 spec.root(),
                 spec.joins(),
-                "documents are omitted because the view's 'where'"));
+                "documents are %s because the view's 'where'"));
     having =
         filter(
             spec.having(),
             spec.root(),
             spec.joins(),
-            "documents are omitted because the view's 'having'");
+            "documents are %s because the view's 'having'");
     nodes.add(root);
     Iterator<JoinKey> keys = layout.joins().iterator();
     spec.joins().forEach(join -> add(root, join, keys));
@@ -101,33 +109,40 @@ public final class ViewPlan {
                 where,
                 join.table(),
                 join.joins(),
-                "joined rows are omitted because the join's 'where'"));
+                "joined rows are %s because the join's 'where'"));
     nodes.add(node);
     return node;
   }
 
   private Optional<RowFilter> filter(
       String where, ViewTable table, List<ViewJoin> joins, String consequence) {
-    Consumer<String> failures =
-        reason -> {
-          filterProblem = consequence + " filter failed on them: " + reason;
-          filterFailures.increment();
-        };
-    return where.equals(JoinNode.ALL)
-        ? Optional.empty()
-        : Optional.of(
-            new RowFilter(
-                DocumentType.compiler(table, joins, layout, true).apply(where), failures));
+    if (where.equals(JoinNode.ALL)) {
+      return Optional.empty();
+    }
+    String failed = consequence.formatted("errors") + " filter failed on them: ";
+    String lacking = consequence.formatted("omitted") + " filter reads a field that they lack: ";
+    return Optional.of(
+        new RowFilter(
+            DocumentType.compiler(table, joins, layout, true).apply(where),
+            reason -> filterFailed(failed + reason),
+            optionalFields
+                ? reason -> problem = lacking + reason
+                : reason -> filterFailed(lacking + reason)));
   }
 
-  /** Whether a root row passes the view's {@code where}. */
+  private void filterFailed(String why) {
+    filterProblem = why;
+    filterFailures.increment();
+  }
+
+  /** Whether a root row passes the view's {@code where}, or that filter fails on it. */
   public boolean selects(ByteString row) {
-    return root().holds(read(root().table(), row));
+    return !root().test(read(root().table(), row)).equals(Verdict.EXCLUDED);
   }
 
-  /** Whether a root row with its joined rows passes the view's {@code having}. */
-  boolean keeps(Map<String, Object> joined) {
-    return having.isEmpty() || having.get().holds(joined);
+  /** Applies the view's {@code having} to a root row with its joined rows. */
+  Verdict keeps(Map<String, Object> joined) {
+    return having.isEmpty() ? Verdict.PASSES : having.get().test(joined);
   }
 
   private int table(ViewTable table) {
@@ -184,9 +199,31 @@ public final class ViewPlan {
   }
 
   private Map<String, Object> readUnconverted(int table, ByteString json) {
-    return layout.type(tables.get(table)).isPresent()
-        ? JsonValues.readExact(json.toByteArray())
-        : JsonValues.readObject(json.toByteArray());
+    ViewTable name = tables.get(table);
+    Optional<TableType> type = layout.type(name);
+    Map<String, Object> row =
+        type.isPresent()
+            ? JsonValues.readExact(json.toByteArray())
+            : JsonValues.readObject(json.toByteArray());
+    if (!name.isDerived() && ErrorValue.is(row)) {
+      row.entrySet().removeIf(column -> mayBeKeyText(column, type));
+    }
+    return row;
+  }
+
+  /**
+   * Whether a member of a marker, which has its key columns from the record's key, may differ from
+   * the column's form in rows.
+   */
+  private static boolean mayBeKeyText(Map.Entry<String, Object> member, Optional<TableType> type) {
+    ValueType.Kind kind =
+        type.map(known -> known.row().field(member.getKey())).orElse(ValueType.UNKNOWN).kind();
+    return member.getValue() instanceof String
+        && !member.getKey().equals(ErrorValue.FIELD)
+        && !Comparison.isWeightField(member.getKey())
+        && (kind == ValueType.Kind.JSON
+            || kind == ValueType.Kind.BINARY
+            || kind == ValueType.Kind.DECIMAL);
   }
 
   /** What a mirrored row refers to. A conversion changes no reference, so it is omitted. */
@@ -235,16 +272,31 @@ public final class ViewPlan {
     Set<Reference> references = new LinkedHashSet<>();
     for (Link link : links) {
       if (link.from() == table) {
-        link.reference(row).ifPresent(references::add);
+        List<Reference> found = link.references(row);
+        references.addAll(found);
+        if (found.isEmpty() && link.mayReferToAny(row) && listLinks().contains(link)) {
+          references.add(new Reference(link, "", UnknownKeys.TARGET));
+          unknownKeys.increment();
+        }
         checkColumns(link, row);
       }
     }
     return references;
   }
 
+  /** The links through which a row above finds its rows. */
+  List<Link> listLinks() {
+    return nodes.stream().filter(JoinNode::isMany).map(JoinNode::link).distinct().toList();
+  }
+
+  /** Increases whenever a row with one of the {@link UnknownKeys} is written or replaced. */
+  long unknownKeys() {
+    return unknownKeys.sum();
+  }
+
   private void checkColumns(Link link, Map<String, Object> row) {
     if (!row.keySet().containsAll(link.columns())
-        && !row.containsKey(TableRecord.TooLarge.FIELD)
+        && !ErrorValue.is(row)
         && !layout.schemaless().contains(tables.get(link.from()).source())) {
       problem =
           "the join by "

@@ -38,7 +38,12 @@ final class ResultRows {
     // Unescaped, because a join escapes the value of its column again.
     columns.put(PARTITION_KEY, RowKey.firstColumn(key.partitionKey()));
     columns.put(SORT_KEY, key.sortKey());
-    byte[] added = JsonValues.write(columns);
+    return join(row, ByteString.copyFrom(JsonValues.write(columns)));
+  }
+
+  /** Appends the members of one JSON object to those of another. */
+  static ByteString join(ByteString row, ByteString members) {
+    byte[] added = members.toByteArray();
     int end = row.size() - 1;
     while (Character.isWhitespace(row.byteAt(end - 1))) {
       end--;

@@ -2,6 +2,7 @@ package io.byssus.views.run;
 
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.byssus.expressions.JsonValues;
 import io.byssus.model.Limits;
 import io.byssus.sinks.RefusedRow;
@@ -11,6 +12,7 @@ import io.byssus.sinks.SinkTarget;
 import io.byssus.sinks.Sweep;
 import io.byssus.sinks.TablePartition;
 import io.byssus.tables.ColumnUse;
+import io.byssus.tables.LargeValues;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TableRecord;
@@ -124,7 +126,7 @@ final class RowTarget implements SinkTarget {
               + " bytes; the limit for views is "
               + RowId.MOST_KEY_BYTES);
     }
-    long bytes = tooLarge(change.state());
+    long bytes = tooLarge(fitted(change));
     if (bytes == 0) {
       return Optional.empty();
     }
@@ -132,7 +134,7 @@ final class RowTarget implements SinkTarget {
         bytes > MOST_ROW_BYTES
             ? "it has " + bytes + " bytes as JSON, which is too large"
             : "it has more than " + JsonValues.DEEPEST + " levels of nesting";
-    return Optional.of(why + ", so its columns are omitted from documents");
+    return Optional.of(why + ", so its columns are errors in documents");
   }
 
   /** Whether a view cannot parse a row. Only a row with many brackets is parsed to find out. */
@@ -150,6 +152,18 @@ final class RowTarget implements SinkTarget {
     } catch (IllegalArgumentException e) {
       return true;
     }
+  }
+
+  /** The row without the large values for which the mirror has no room. */
+  private static TableRecord fitted(RowChange change) {
+    if (change.state() instanceof TableRecord.Written written
+        && written.row().size() > MOST_ROW_BYTES) {
+      // A key is too short to be among the largest values.
+      byte[] row = LargeValues.fit(written.row().toByteArray(), MOST_ROW_BYTES, List.of());
+      return new TableRecord.Written(
+          written.key(), UnsafeByteOperations.unsafeWrap(row), written.expires());
+    }
+    return change.state();
   }
 
   /** The bytes of a row that cannot be mirrored; 0: it can. */
@@ -170,10 +184,13 @@ final class RowTarget implements SinkTarget {
   /** The row as it is mirrored. */
   static RowState state(int table, RowChange change, boolean derived) {
     Optional<ByteString> json = Optional.empty();
-    long tooLarge = tooLarge(change.state());
+    TableRecord state = fitted(change);
+    long tooLarge = tooLarge(state);
     if (tooLarge > 0) {
-      json = Optional.of(TableRecord.TooLarge.marker(tooLarge));
-    } else if (change.state() instanceof TableRecord.Written written) {
+      ByteString marker = TableRecord.TooLarge.marker(tooLarge);
+      boolean hasKey = !derived && !change.columns().isEmpty();
+      json = Optional.of(hasKey ? ResultRows.join(marker, change.columns()) : marker);
+    } else if (state instanceof TableRecord.Written written) {
       json = Optional.of(written.row());
     }
     if (derived) {

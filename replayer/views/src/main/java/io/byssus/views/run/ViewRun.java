@@ -179,6 +179,7 @@ public final class ViewRun implements GenerationRun {
         running -> {
           report.addAllParts(running.parts()).addAllLoadedInputs(running.loadedInputs());
           running.report(documents);
+          report.setLostInput(running.unknownKeys.problem());
         });
     problems.report(documents);
     boolean indexed = indexes.map(IndexRun::ready).orElse(spec.indexes().isEmpty());

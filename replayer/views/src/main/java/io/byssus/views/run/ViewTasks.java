@@ -10,6 +10,7 @@ import io.byssus.definitions.family.WorkTopics;
 import io.byssus.proto.definitions.v1.Guarantee;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.replayer.OffsetBackup;
+import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.sinks.DeadLetterTopic;
 import io.byssus.sinks.ResultSink;
@@ -31,8 +32,11 @@ import io.byssus.views.pipeline.DocumentTemplate;
 import io.byssus.views.pipeline.PageFollower;
 import io.byssus.views.pipeline.RowIndexer;
 import io.byssus.views.pipeline.RowWeigher;
+import io.byssus.views.pipeline.UnknownKeys;
 import io.byssus.views.pipeline.ViewPlan;
 import io.byssus.views.spec.ViewSource;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -79,6 +83,7 @@ final class ViewTasks implements AutoCloseable {
   private final ViewPlan plan;
   private final BooleanSupplier building;
   private final NotificationSender sender;
+  final UnknownKeys unknownKeys;
   final Guarantee guarantee;
 
   /** Closed from the last to the first. */
@@ -115,6 +120,12 @@ final class ViewTasks implements AutoCloseable {
     this.inputs = inputs;
     this.plan = inputs.plan();
     this.building = building;
+    unknownKeys = new UnknownKeys(plan, stored);
+    closing(
+        ServiceLoop.named(names.application() + "-unknown-keys")
+            .interval(Duration.ofSeconds(1))
+            .build(() -> unknownKeys.update(Instant.now()))
+            .start());
     backup = new OffsetBackup(context.kafka(), context.clusterName(), names.application());
 
     pages =
@@ -277,6 +288,8 @@ final class ViewTasks implements AutoCloseable {
   }
 
   NextWork nextWork(Topics topics) {
+    // The report stays as it is during a sleep.
+    unknownKeys.scan();
     return Stream.concat(
             copiers.values().stream().map(one -> one.nextWork(topics)),
             workers.stream().map(one -> one.nextWork(topics)))

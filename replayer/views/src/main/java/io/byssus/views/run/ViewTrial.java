@@ -90,6 +90,9 @@ public final class ViewTrial {
                 .map(key -> new RowKey(key.getPartitionKey(), key.getSortKey()))
                 .toList());
       }
+      if (!plan.problem().isEmpty()) {
+        trial.response.addWarnings(plan.problem());
+      }
       return trial
           .response
           .addAllWarnings(catalog.warnings(layout))

@@ -75,7 +75,7 @@ class DocumentBuilderTest {
 
     assertEquals("none", view.document(1));
     assertEquals("", view.plan.filterProblem());
-    assertEquals("none", view.document(2));
+    assertTrue(view.document(2).startsWith("{\"byssus_error\":{\"code\":\"EVALUATION_FAILED\""));
     assertEquals(1, view.plan.filterFailures());
     assertTrue(
         view.plan

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.byssus.client.views.DocumentFunction;
 import io.byssus.expressions.JsonValues;
 import io.byssus.expressions.MissingRow;
+import io.byssus.model.ErrorValue;
+import io.byssus.tables.LargeValues;
 import io.byssus.tables.TableRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
@@ -38,16 +40,16 @@ class DocumentTemplateTest {
   }
 
   @Test
-  void whatComesToNothingIsNull() {
+  void anOperationOnNullIsNull() {
     var template = template(Map.of("greeting", "'Hi ' + row.nick"), Optional.empty());
     assertEquals("{\"greeting\":null}", text(template.write(row())));
-    assertTrue(template.problem().startsWith("'Hi ' + row.nick"), template.problem());
+    assertEquals(0, template.failures());
   }
 
   @Test
-  void whatJsonHasNothingForIsNull() {
+  void aValueThatJsonCannotRepresentIsAnErrorValue() {
     var template = template(Map.of("rates", "row.n.map(n, double(n) / 0.0)"), Optional.empty());
-    assertEquals("{\"rates\":null}", text(template.write(row())));
+    assertTrue(ErrorValue.is(JsonValues.readObject(template.write(row())).get("rates")));
     assertTrue(template.problem().contains("Infinity"), template.problem());
   }
 
@@ -61,12 +63,26 @@ class DocumentTemplateTest {
   }
 
   @Test
-  void theDocumentOfAnOversizedRowIsMarked() {
+  void theFieldsOfAMarkerAreErrorValues() {
     var row = JsonValues.readObject(TableRecord.TooLarge.marker(2_000_000).toByteArray());
-    String marked = "{\"byssus_error\":\"ROW_TOO_LARGE\",\"who\":null}";
-    assertEquals(marked, text(template(Map.of("who", "row.name"), Optional.empty()).write(row)));
+    assertEquals(
+        Map.of("who", ErrorValue.of(row).orElseThrow().toMap()),
+        JsonValues.readObject(template(Map.of("who", "row.name"), Optional.empty()).write(row)));
     DocumentFunction function = given -> Collections.singletonMap("who", given.get("name"));
-    assertEquals(marked, text(template(Map.of(), Optional.of(function)).write(row)));
+    assertEquals("DOCUMENT_FAILED", apply(function, row).get("byssus_error"));
+  }
+
+  @Test
+  void aClassFailsOnlyIfItReadsAnErrorValue() {
+    Map<String, Object> row = row();
+    row.put("scan", LargeValues.ERROR.toMap());
+    assertEquals(Map.of("who", "Ada"), apply(given -> Map.of("who", given.get("name")), row));
+    assertEquals(LargeValues.ERROR.toMap(), apply(given -> given, row).get("scan"));
+    assertTrue(ErrorValue.is(apply(given -> Map.of("scanned", given.get("scan") != null), row)));
+  }
+
+  private static Map<String, Object> apply(DocumentFunction function, Map<String, Object> row) {
+    return JsonValues.readObject(template(Map.of(), Optional.of(function)).write(row));
   }
 
   @Test

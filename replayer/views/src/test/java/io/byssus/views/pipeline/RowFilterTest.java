@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.byssus.expressions.JsonValues;
+import io.byssus.views.pipeline.RowFilter.Verdict;
+import io.byssus.views.spec.RowExpression;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,16 +44,21 @@ class RowFilterTest {
           1; row.none == null ? row.text : true
           1; row.none > 7 || row.text > 7
           1; row.text > 7 || row.none > 7
-          1; row.none > 7 || row.dropped > 7
+          0; row.none > 7 || row.absent > 7
+          0; row.absent
+          1; row.absent > 7 || row.text > 7
           1; row.none > 7 || row.text.exists(x, x > 7)
           1; row.none == null && row.mixed.exists(x, x > 7)
           1; sum([row.none, row.text]) > 7
           """)
-  void aFailureIsReportedUnlessItsOperandIsNull(int reported, String where) {
+  void aFailureIsAnErrorUnlessItsOperandIsNullOrAbsent(int reported, String where) {
     for (boolean numbers : List.of(false, true)) {
       List<String> failures = new ArrayList<>();
-      var filter = new RowFilter(where, numbers, failures::add);
-      assertFalse(filter.holds(JsonValues.readObject(ROW.getBytes(UTF_8))));
+      var filter =
+          new RowFilter(RowExpression.of(where, numbers, true), failures::add, absent -> {});
+      Verdict verdict = filter.test(JsonValues.readObject(ROW.getBytes(UTF_8)));
+      assertFalse(verdict.passes());
+      assertEquals(reported == 1, verdict.error().isPresent(), where);
       assertEquals(reported, failures.size(), where + ": " + failures);
     }
   }

@@ -1,10 +1,10 @@
 package io.byssus.views.pipeline;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.NullValue;
+import io.byssus.views.pipeline.RowFilter.Verdict;
 import io.byssus.views.spec.ViewJoin;
 import io.byssus.views.spec.ViewSpec;
 import io.byssus.views.spec.ViewTable;
@@ -38,14 +38,14 @@ class ViewPlanTest {
 
   @Test
   void aColumnThatIsNullIsNoProblem() {
-    assertFalse(plan.root().holds(Map.of("length", NullValue.NULL_VALUE)));
+    assertEquals(Verdict.EXCLUDED, plan.root().test(Map.of("length", NullValue.NULL_VALUE)));
     assertEquals(Set.of(), plan.references(0, Map.of("language_id", NullValue.NULL_VALUE)));
     assertEquals("", plan.problem() + plan.filterProblem());
   }
 
   @Test
   void aColumnThatIsGoneIsNamed() {
-    assertFalse(plan.root().holds(Map.of("minutes", 90L)));
+    assertEquals(Verdict.EXCLUDED, plan.root().test(Map.of("minutes", 90L)));
     assertTrue(plan.filterProblem().contains("'length'"), plan.filterProblem());
     plan.references(0, Map.of("tongue_id", 1L));
     assertTrue(plan.problem().contains("language_id"), plan.problem());

@@ -10,6 +10,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.NullValue;
 import io.byssus.definitions.yaml.Definitions;
 import io.byssus.expressions.JsonValues;
+import io.byssus.model.ErrorValue;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.runtime.config.ConfigException;
 import io.byssus.sinks.RowChange;
@@ -133,6 +134,11 @@ abstract class NumberCases {
 
   private static void requireEqual(Term term, String sql, Object found) {
     String about = term + " is " + sql + " in SQL, but " + found;
+    if (ErrorValue.is(found)) {
+      // A division by zero, which is NULL in MySQL and MariaDB.
+      assertTrue(sql == null && (term.cel().contains("/") || term.cel().contains("%")), about);
+      return;
+    }
     if (sql == null || found instanceof NullValue) {
       assertEquals(sql == null, found instanceof NullValue, about);
       return;

@@ -13,6 +13,7 @@ import io.byssus.model.Formats;
 import io.byssus.runtime.config.ConfigException;
 import io.byssus.sinks.RowChange;
 import io.byssus.tables.ChangeSourceSpec;
+import io.byssus.tables.LargeValues;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.SourceDatabases;
 import io.byssus.tables.TableRecord;
@@ -191,14 +192,22 @@ final class ResultJoinsTest {
   }
 
   @Test
-  void aResultThatIsTooLargeIsReplacedByAMarkerWithItsKey() throws IOException {
+  void aResultThatIsTooLargeLosesOnlyItsLargeField() throws IOException {
     try (LocalView view = view("from: View/users, joins: [{many: View/pages}]")) {
       view.write("View/users", List.of(row("{}", "ada")));
       view.write("View/pages", List.of(row("{'n':1}", "ada", "1")));
-      RowChange large = row("{'text':'" + "x".repeat(1 << 20) + "'}", "ada", "1");
-      assertEquals(1, view.refused("View/pages", List.of(large)).size());
+      RowChange large = row("{'n':2,'text':'" + "x".repeat(1_030_000) + "'}", "ada", "1");
+      view.write("View/pages", List.of(large));
       byte[] document = view.documents().get(new RowKey("ada", "")).getBytes(UTF_8);
       var page = (Map<?, ?>) ((List<?>) JsonValues.readObject(document).get("pages")).get(0);
+      assertEquals(LargeValues.ERROR.toMap(), page.get("text"));
+      assertEquals(2L, page.get("n"));
+      assertEquals("1", page.get("_sort_key"));
+
+      RowChange marker = row("{'text':'" + "x".repeat(1 << 20) + "'}", "ada", "1");
+      assertEquals(1, view.refused("View/pages", List.of(marker)).size());
+      document = view.documents().get(new RowKey("ada", "")).getBytes(UTF_8);
+      page = (Map<?, ?>) ((List<?>) JsonValues.readObject(document).get("pages")).get(0);
       assertEquals("ROW_TOO_LARGE", page.get("byssus_error"));
       assertEquals("1", page.get("_sort_key"));
     }
