@@ -11,6 +11,14 @@ groups:
         annotations:
           summary: "{{ $labels.kind }} {{ $labels.definition }} may lack the commits and events of the last {{ $value | humanizeDuration }}"
           description: "For the definition that is behind and the reason, run: byssus describe {{ $labels.kind }} {{ $labels.definition }}"
+      - alert: ByssusResultHeld
+        expr: min by (kind, definition, condition) (byssus_definition_held_seconds) > 60
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The results of {{ $labels.kind }} {{ $labels.definition }} have been held for {{ $value | humanizeDuration }}: {{ $labels.condition }}"
+          description: "For the cause and the next step, run: byssus describe {{ $labels.kind }} {{ $labels.definition }}"
       - alert: ByssusMirrorDiffers
         expr: max by (verification, sink, view) (byssus_verification_differing_rows) > 0
         labels:

@@ -90,6 +90,46 @@ class ClientTest(unittest.TestCase):
             [("py2", ""), ("py1", "")], lambda: [each.key for each in view.find("ages", "Bern", start=20)]
         )
 
+    def test_every_read_of_a_paused_result_says_so(self) -> None:
+        view, records = self.client.view("stopped"), self.client.namespace("stopped")
+        reads: list[Callable[..., object]] = [
+            lambda **options: view.get("absent", **options),
+            lambda **options: list(view.find("ages", "Oslo", **options)),
+            lambda **options: view.find_page("ages", "Oslo", **options),
+            lambda **options: records.get("absent", **options),
+            lambda **options: records.get_many(["absent"], **options),
+            lambda **options: list(records.scan("absent", **options)),
+            lambda **options: self.client.signals.query("stopped-taps", "a", **options),
+            lambda **options: self.client.signals.values("stopped-counts", ["a"], **options),
+        ]
+        for read in reads:
+
+            def code(read: Callable[..., object] = read) -> str | None:
+                report = byssus.ResultReport()
+                read(report=report)
+                return report.condition.code if report.condition else None
+
+            self.eventually("PAUSED", code)
+            with self.assertRaises(byssus.StaleResultError) as caught:
+                read(max_age=timedelta(milliseconds=1))
+            self.assertEqual("RESULT_TOO_OLD", caught.exception.reason)
+            self.assertEqual("PAUSED", caught.exception.condition)
+        with self.assertLogs("byssus", "WARNING") as logs:
+            view.get("absent")
+            view.get("absent")
+        self.assertEqual(1, len(logs.output))
+        self.assertIn("PAUSED: View stopped is paused", logs.output[0])
+
+    def test_a_current_result_has_an_age_and_no_condition(self) -> None:
+        def read() -> tuple[bool, object]:
+            report = byssus.ResultReport()
+            self.client.view("cards").get("absent", report=report)
+            return report.age is not None, report.condition
+
+        self.eventually((True, None), read)
+        self.assertIsNone(self.client.view("cards").get("absent", max_age=timedelta(hours=1)))
+        self.assertRaises(byssus.StaleResultError, self.notes.get, "absent", max_age=timedelta(hours=1))
+
     def test_signals_and_aggregates(self) -> None:
         now = datetime.now(timezone.utc).replace(microsecond=0)
         signals = self.client.signals

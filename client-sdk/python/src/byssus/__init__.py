@@ -1,6 +1,7 @@
 """Client for Byssus. Start with `Client`."""
 
 from ._client import Client
+from ._conditions import ResultCondition, ResultReport
 from ._errors import (
     ByssusError,
     ConflictError,
@@ -9,6 +10,7 @@ from ._errors import (
     NotFoundError,
     PermissionDeniedError,
     SessionLostError,
+    StaleResultError,
     UnavailableError,
 )
 from ._json import dumps
@@ -33,9 +35,12 @@ __all__ = [
     "Page",
     "PermissionDeniedError",
     "Record",
+    "ResultCondition",
+    "ResultReport",
     "SessionLostError",
     "Signal",
     "Signals",
+    "StaleResultError",
     "Subscription",
     "UnavailableError",
     "UserSignals",

@@ -34,6 +34,13 @@ class ConflictError(ByssusError):
     """A write had no effect because of the record's state, such as a condition that does not hold."""
 
 
+class StaleResultError(ByssusError):
+    """A result is held until an operator acts (RESULT_HELD), or is older than `max_age` (RESULT_TOO_OLD)."""
+
+    condition: str | None = None
+    """The code of the result's condition, such as COLUMN_MISSING."""
+
+
 class UnavailableError(ByssusError):
     """The call was not served in time. A write had no effect."""
 
@@ -78,6 +85,10 @@ def from_grpc(failure: grpc.RpcError) -> ByssusError:
     reason = info.reason or _WITHOUT_DETAILS.get(failure.code(), NO_RESPONSE)
     if reason == NO_RESPONSE:
         return UnavailableError(f"no response ({_advice(failure.details())}): {failure.details()}", reason)
+    if reason in ("RESULT_HELD", "RESULT_TOO_OLD"):
+        stale = StaleResultError(failure.details(), reason)
+        stale.condition = info.metadata.get("condition")
+        return stale
     if not retry.HasField("retry_delay"):
         return _BY_REASON.get(reason, ByssusError)(failure.details(), reason)
     error = UnavailableError(failure.details(), reason)

@@ -6,6 +6,7 @@ from datetime import datetime, timedelta
 from typing import Any, Literal, get_args
 
 from ._commits import After, read_after
+from ._conditions import ResultCheck, ResultReport
 from ._connection import Connection
 from ._errors import ByssusError, InvalidRequestError, SessionLostError, UnavailableError
 from ._json import loads
@@ -40,7 +41,10 @@ class Record:
 
 
 class Namespace:
-    """A table of records. Reads include this client's writes, unless they are `eventual`."""
+    """A table of records. Reads include this client's writes, unless they are `eventual`.
+
+    `max_age` and `report` apply to the results of a definition, such as a mirror; see `View`.
+    """
 
     def __init__(
         self,
@@ -58,8 +62,16 @@ class Namespace:
         self._exact_numbers = exact_numbers
         self._options = kv.ReadOptions(consistency=consistency.upper() if consistency else None)
 
-    def get(self, key: Key, *, after: After | None = None) -> Record | None:
+    def get(
+        self,
+        key: Key,
+        *,
+        after: After | None = None,
+        max_age: timedelta | None = None,
+        report: ResultReport | None = None,
+    ) -> Record | None:
         """With `after`, the read of a mirror or of stored responses first waits for database commits."""
+        check = ResultCheck(max_age, report)
         request = kv.GetRequest(namespace=self.name, key=to_key(key), options=self._options)
         if after is None:
             found = self._connection.retry(
@@ -69,17 +81,24 @@ class Namespace:
             found = read_after(
                 self._connection, self.name, after, "kv.v1.KvService/Get", request, kv.GetResponse
             )
+        check.accept(found.context)
         return self._record(request.key.sort_key, found.record) if found.HasField("record") else None
 
-    def get_many(self, keys: Iterable[Key]) -> dict[Key, Record]:
+    def get_many(
+        self, keys: Iterable[Key], *, max_age: timedelta | None = None, report: ResultReport | None = None
+    ) -> dict[Key, Record]:
         """Reads any number of records, not from one snapshot. Absent ones are omitted."""
+        check = ResultCheck(max_age, report)
         pending = list(dict.fromkeys(many("keys", keys)))
         records: dict[Key, Record] = {}
 
         def read_some(timeout: float) -> None:
             some = pending[:_PAGE_SIZE]
             request = kv.MultiGetRequest(namespace=self.name, keys=map(to_key, some), options=self._options)
-            results = self._session.read("MultiGet", request, kv.MultiGetResponse, timeout).results
+            response = self._session.read("MultiGet", request, kv.MultiGetResponse, timeout)
+            for context in response.contexts:
+                check.accept(context)
+            results = response.results
             unread = []
             for key, sent, result in zip(some, request.keys, results, strict=True):
                 if result.HasField("record"):
@@ -94,8 +113,17 @@ class Namespace:
             self._connection.retry(read_some)
         return records
 
-    def scan(self, partition_key: Text, *, prefix: Text = "", reverse: bool = False) -> Iterator[Record]:
+    def scan(
+        self,
+        partition_key: Text,
+        *,
+        prefix: Text = "",
+        reverse: bool = False,
+        max_age: timedelta | None = None,
+        report: ResultReport | None = None,
+    ) -> Iterator[Record]:
         """Iterates over the records of a partition key, ordered by sort key."""
+        check = ResultCheck(max_age, report)
         request = kv.MultiScanRequest(namespace=self.name, options=self._options)
         scan = request.scans.add(
             partition_key=to_bytes(partition_key), prefix=to_bytes(prefix), reverse=reverse, limit=_PAGE_SIZE
@@ -109,6 +137,7 @@ class Namespace:
 
         while True:
             page = self._connection.retry(read_page)
+            check.accept(page.context)
             yield from (self._record(each.sort_key, each) for each in page.records)
             if not page.next_page_token:
                 return

@@ -3,11 +3,12 @@
 import logging
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
-from datetime import datetime
+from datetime import datetime, timedelta
 from decimal import Decimal
 from typing import Any
 
 from ._commits import After, read_after
+from ._conditions import ResultCheck, ResultReport
 from ._connection import Connection
 from ._errors import IndeterminateError, UnavailableError
 from ._json import dumps, loads
@@ -40,6 +41,7 @@ class Signals:
     """Signals, sessions, segments and aggregates.
 
     With `after`, a read first waits for database commits: "now", or a position for each change source.
+    `max_age` and `report` are as for a `View`.
     """
 
     def __init__(self, connection: Connection, exact_numbers: bool = False) -> None:
@@ -73,8 +75,11 @@ class Signals:
         latest: int = 0,
         where: str = "",
         after: After | None = None,
+        max_age: timedelta | None = None,
+        report: ResultReport | None = None,
     ) -> UserSignals:
         """Reads up to 1,000 results, oldest first, or the `latest` ones, newest first. `where` is CEL."""
+        check = ResultCheck(max_age, report)
         request = signals.QueryRequest(
             names=[name],
             # A user from a decimal column is stored with the column's decimal places.
@@ -87,6 +92,7 @@ class Signals:
         response = read_after(
             self._connection, name, after, _SERVICE + "Query", request, signals.QueryResponse
         )
+        check.accept(response)
         for warning in response.warnings:
             _log.warning("%s", warning)
         found = next((each for each in response.results if each.results), response.results[0])
@@ -99,15 +105,23 @@ class Signals:
         )
 
     def values(
-        self, aggregate: str, keys: Iterable[str | int | Decimal], *, after: After | None = None
+        self,
+        aggregate: str,
+        keys: Iterable[str | int | Decimal],
+        *,
+        after: After | None = None,
+        max_age: timedelta | None = None,
+        report: ResultReport | None = None,
     ) -> list[dict[str, Any]]:
         """Reads an aggregate's current values for any number of keys, in their order."""
+        check = ResultCheck(max_age, report)
         rows = []
         for chunk in _chunks(group_key(key) for key in many("keys", keys)):
             request = signals.GetValuesRequest(names=[aggregate], keys=chunk)
             response = read_after(
                 self._connection, aggregate, after, _SERVICE + "GetValues", request, signals.GetValuesResponse
             )
+            check.accept(response)
             for each in response.results:
                 if each.stale:
                     _log.warning("The windows of %s for %r end before this call", aggregate, each.key)

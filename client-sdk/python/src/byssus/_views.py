@@ -2,11 +2,12 @@
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
-from datetime import date
+from datetime import date, timedelta
 from decimal import Decimal
 from typing import Any
 
 from ._commits import After, read_after
+from ._conditions import ResultCheck, ResultReport
 from ._connection import Connection
 from ._json import dumps, loads
 from ._records import Key, to_key
@@ -56,17 +57,30 @@ def _parameter(value: Any) -> Any:
 
 
 class View:
-    """With `after`, a read first waits for database commits: "now", or a position for each change source."""
+    """With `after`, a read first waits for database commits: "now", or a position for each change source.
+
+    With `max_age`, it raises StaleResultError if the result is older, or if its age is unknown.
+    A `report` receives the age and the condition of the result.
+    """
 
     def __init__(self, connection: Connection, name: str, exact_numbers: bool = False) -> None:
         self.name = name
         self._connection = connection
         self._exact_numbers = exact_numbers
 
-    def get(self, key: Key, *, after: After | None = None) -> Any:
+    def get(
+        self,
+        key: Key,
+        *,
+        after: After | None = None,
+        max_age: timedelta | None = None,
+        report: ResultReport | None = None,
+    ) -> Any:
         """Returns the parsed document, or None."""
+        check = ResultCheck(max_age, report)
         request = kv.GetRequest(namespace=self.name, key=to_key(key))
         found = read_after(self._connection, self.name, after, "kv.v1.KvService/Get", request, kv.GetResponse)
+        check.accept(found.context)
         return loads(found.record.value or "null", self._exact_numbers)
 
     def find(
@@ -80,16 +94,19 @@ class View:
         filter: str = "",
         params: Mapping[str, Any] | None = None,
         after: After | None = None,
+        max_age: timedelta | None = None,
+        report: ResultReport | None = None,
     ) -> Iterator[Document]:
         """Iterates over an index in its order, through all pages; see `find_page`."""
         request = self._request(index, by, start, stop, reverse, filter, params)
-        page = self._page(request, after)
+        check = ResultCheck(max_age, report)
+        page = self._page(request, after, check)
         while True:
             yield from page.documents
             if not page.next_page:
                 return
             request.page_token = page.next_page
-            page = self._page(request, None)
+            page = self._page(request, None, check)
 
     def find_page(
         self,
@@ -105,6 +122,8 @@ class View:
         scan_limit: int = 0,
         page: str = "",
         after: After | None = None,
+        max_age: timedelta | None = None,
+        report: ResultReport | None = None,
     ) -> Page:
         """Reads one page of an index. `start` is included, and `stop` is not.
 
@@ -114,7 +133,7 @@ class View:
         """
         request = self._request(index, by, start, stop, reverse, filter, params)
         request.limit, request.scan_limit, request.page_token = limit, scan_limit, page
-        return self._page(request, after)
+        return self._page(request, after, ResultCheck(max_age, report))
 
     def _request(
         self,
@@ -139,12 +158,13 @@ class View:
             request.params = dumps({name: _parameter(value) for name, value in params.items()})
         return request
 
-    def _page(self, request: views.QueryRequest, after: After | None) -> Page:
+    def _page(self, request: views.QueryRequest, after: After | None, check: ResultCheck) -> Page:
         # Earlier releases serve only Find, whose fields have the same numbers.
         plain = len(request.by) <= 1 and not (request.filter or request.params or request.scan_limit)
         sent = views.FindRequest.FromString(request.SerializeToString()) if plain else request
         method = _FIND if plain else _QUERY
         found = read_after(self._connection, self.name, after, method, sent, views.FindResponse)
+        check.accept(found)
         request.linearizable = sent.linearizable
         documents = [
             Document((each.partition_key, each.sort_key), loads(each.json, self._exact_numbers))

@@ -45,6 +45,7 @@ components:
     anySortKey: &anySortKey {name: sortKey, in: query, schema: *text}
     consistency: &consistency {name: consistency, in: query, schema: {enum: [eventual, session, linearizable]}}
     after: &after {name: after, in: query, schema: *texts, description: 'Waits for database commits first: now, or SOURCE=POSITION'}
+    maxResultAgeMs: &maxAge {name: maxResultAgeMs, in: query, schema: *number, description: 'Fails with RESULT_TOO_OLD if the result is older than this, or its age is unknown'}
     ttl: &ttl {name: ttlSeconds, in: query, schema: *number}
     version: &version {name: version, in: query, schema: *number, description: Required in a VERSION namespace}
     limit: &limit {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
@@ -79,7 +80,7 @@ paths:
       operationId: getRecord
       summary: Read a record's value
       x-rpc: byssus.kv.v1.KvService/Get
-      parameters: [*consistency, *after, *session, *ifMatch, *ifNoneMatch]
+      parameters: [*consistency, *after, *maxAge, *session, *ifMatch, *ifNoneMatch]
       responses:
         '200':
           description: The value
@@ -87,6 +88,8 @@ paths:
             ETag: {schema: *text}
             X-Byssus-Session: {schema: *text}
             X-Byssus-Result-Age-Ms: &resultAge {schema: *number, description: 'The results of a definition include every commit and event that is older than this'}
+            X-Byssus-Result-Condition: &resultCondition {schema: *text, description: 'A code such as COLUMN_MISSING, if the results are not current or not complete'}
+            X-Byssus-Result-Reason: &resultReason {schema: *text, description: 'The cause of that condition, percent-encoded'}
           content: &value {application/octet-stream: {schema: {type: string, format: binary}}}
         '304': &unchanged {description: The ETag is current}
         '404': *error
@@ -125,11 +128,11 @@ paths:
       operationId: scanPartition
       summary: Read a page of a partition's records
       x-rpc: byssus.kv.v1.KvService/MultiScan
-      parameters: [{name: prefix, in: query, schema: *text}, *from, *to, *reverse, *limit, *pageToken, *consistency, *after, *session]
+      parameters: [{name: prefix, in: query, schema: *text}, *from, *to, *reverse, *limit, *pageToken, *consistency, *after, *maxAge, *session]
       responses:
         '200':
           description: A key or value that is not UTF-8 is in the field with the suffix Base64
-          headers: &age {X-Byssus-Result-Age-Ms: *resultAge}
+          headers: &age {X-Byssus-Result-Age-Ms: *resultAge, X-Byssus-Result-Condition: *resultCondition, X-Byssus-Result-Reason: *resultReason}
           content:
             application/json:
               schema:
@@ -149,7 +152,7 @@ paths:
       operationId: getDocument
       summary: Read a document
       x-rpc: byssus.kv.v1.KvService/Get
-      parameters: [*consistency, *after, *ifMatch, *ifNoneMatch]
+      parameters: [*consistency, *after, *maxAge, *ifMatch, *ifNoneMatch]
       responses:
         '200': {description: The document, headers: *age, content: {application/json: {schema: *object}}}
         '304': *unchanged
@@ -178,6 +181,7 @@ paths:
         - *limit
         - *pageToken
         - *after
+        - *maxAge
       responses:
         '200':
           description: A page; it is the last if nextPageToken is empty
@@ -223,6 +227,7 @@ paths:
         - {name: latest, in: query, schema: *number}
         - {name: filter, in: query, schema: *text, description: A CEL expression}
         - *after
+        - *maxAge
       responses:
         '200':
           description: One entry for each name and user
@@ -263,7 +268,7 @@ paths:
       summary: Read the values of aggregates
       x-rpc: byssus.signals.v1.SignalService/GetValues
       x-json: [values]
-      parameters: [*names, {name: keys, in: query, required: true, schema: *texts}, *after]
+      parameters: [*names, {name: keys, in: query, required: true, schema: *texts}, *after, *maxAge]
       responses:
         '200':
           description: One entry for each name and key

@@ -6,6 +6,10 @@ ByssusDefinitionStale:
   series:
     byssus_definition_staleness_seconds{kind="Aggregate",definition="a"}: [60, 61]
     byssus_definition_staleness_seconds{kind="View",definition="b"}: 61
+ByssusResultHeld:
+  minutes: 2
+  series:
+    byssus_definition_held_seconds{kind="View",definition="a",condition="COLUMN_MISSING"}: [60, 61]
 ByssusMirrorDiffers:
   minutes: 1
   series:

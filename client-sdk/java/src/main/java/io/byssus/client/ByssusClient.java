@@ -1,5 +1,7 @@
 package io.byssus.client;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
 import io.byssus.client.calls.Calls;
 import io.byssus.client.calls.ClientSecurity;
 import io.byssus.client.calls.DispatcherClock;
@@ -8,6 +10,7 @@ import io.byssus.client.calls.Durations;
 import io.byssus.client.calls.LiveCalls;
 import io.byssus.client.calls.NamespaceDirectory;
 import io.byssus.client.internal.CallDefaults;
+import io.byssus.client.internal.ConditionWarnings;
 import io.byssus.client.internal.RequestChecks;
 import io.byssus.client.internal.WriteTerms;
 import io.byssus.client.internal.admin.AdminCall;
@@ -22,6 +25,7 @@ import io.byssus.client.internal.writes.WriterLoop;
 import io.byssus.clustermap.Backoff;
 import io.byssus.clustermap.Threads;
 import io.byssus.clustermap.replicas.EventLoops;
+import io.byssus.proto.kv.v1.ReadContext;
 import io.grpc.MethodDescriptor;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -106,7 +110,8 @@ public final class ByssusClient implements AutoCloseable {
             settings.acknowledgement,
             settings.criticality,
             new Session(),
-            settings.requestIds);
+            settings.requestIds,
+            new ConditionWarnings(settings.warnings, calls::now));
     this.writeLoop = new WriterLoop(calls, directory, clock, new SecureRandom(), loops.here());
     this.writes = new SingleWrites(writeLoop, calls, defaults, open);
     this.reads =
@@ -328,6 +333,18 @@ public final class ByssusClient implements AutoCloseable {
 
   void warn(List<String> received) {
     received.forEach(warnings);
+  }
+
+  /** Applies a read's maximum age and its report to the response of a family's service. */
+  void checkResult(ReadOptions options, Message response) {
+    ReadContext.Builder read = ReadContext.newBuilder();
+    for (String name : List.of("result_age_ms", "result_condition")) {
+      FieldDescriptor field = response.getDescriptorForType().findFieldByName(name);
+      if (response.hasField(field)) {
+        read.setField(ReadContext.getDescriptor().findFieldByName(name), response.getField(field));
+      }
+    }
+    defaults.results(options).require(read.build(), defaults.requestId());
   }
 
   CallDefaults defaults() {

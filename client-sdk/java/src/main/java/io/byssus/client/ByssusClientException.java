@@ -1,6 +1,9 @@
 package io.byssus.client;
 
 import io.byssus.model.ErrorCode;
+import io.byssus.model.GrpcErrors;
+import io.byssus.model.ResultConditions;
+import java.util.Optional;
 
 /**
  * A call that failed. The subclass says what the caller can do, {@link #code()} says what happened.
@@ -47,5 +50,12 @@ public abstract sealed class ByssusClientException extends RuntimeException
   /** What happened: the stable reason that the cluster gave, or the one that the SDK found. */
   public ErrorCode code() {
     return code;
+  }
+
+  /** The condition of the result, if it caused {@code RESULT_HELD} or {@code RESULT_TOO_OLD}. */
+  public Optional<ResultCondition.Code> resultCondition() {
+    return Optional.ofNullable(getCause())
+        .map(cause -> GrpcErrors.fromGrpc(cause, code).metadata().get(ResultConditions.METADATA))
+        .map(ResultCondition.Code::named);
   }
 }

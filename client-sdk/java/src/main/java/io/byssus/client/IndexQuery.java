@@ -3,6 +3,7 @@ package io.byssus.client;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.byssus.proto.views.v1.FindRequest;
 import io.byssus.proto.views.v1.QueryRequest;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -16,18 +17,27 @@ import java.util.Optional;
 public final class IndexQuery {
   private final QueryRequest request;
 
-  private IndexQuery(QueryRequest.Builder request) {
+  /** Only the maximum age and the report are set. */
+  private final ReadOptions results;
+
+  private IndexQuery(QueryRequest.Builder request, ReadOptions results) {
     this.request = request.build();
+    this.results = results;
+  }
+
+  private IndexQuery with(QueryRequest.Builder changed) {
+    return new IndexQuery(changed, results);
   }
 
   /** All documents of an index that has no {@code by} field. */
   public static IndexQuery of(String index) {
-    return new IndexQuery(QueryRequest.newBuilder().setIndex(index));
+    return new IndexQuery(QueryRequest.newBuilder().setIndex(index), ReadOptions.defaults());
   }
 
   /** The documents whose {@code by} field has this text. */
   public static IndexQuery of(String index, String by) {
-    return new IndexQuery(QueryRequest.newBuilder().setIndex(index).addBy(by));
+    return new IndexQuery(
+        QueryRequest.newBuilder().setIndex(index).addBy(by), ReadOptions.defaults());
   }
 
   /**
@@ -40,7 +50,8 @@ public final class IndexQuery {
     if (by.isEmpty()) {
       throw new IllegalArgumentException("by must have at least one value");
     }
-    return new IndexQuery(QueryRequest.newBuilder().setIndex(index).addAllBy(by));
+    return new IndexQuery(
+        QueryRequest.newBuilder().setIndex(index).addAllBy(by), ReadOptions.defaults());
   }
 
   /** Only documents for which a CEL condition over the variable {@code doc} holds. */
@@ -55,7 +66,7 @@ public final class IndexQuery {
    * @param params the value of the variable {@code params}, as a JSON object
    */
   public IndexQuery filter(String condition, String params) {
-    return new IndexQuery(request.toBuilder().setFilter(condition).setParams(params));
+    return with(request.toBuilder().setFilter(condition).setParams(params));
   }
 
   /**
@@ -68,32 +79,32 @@ public final class IndexQuery {
     if (documents < 1 || documents > 10_000) {
       throw new IllegalArgumentException("scanLimit must be from 1 to 10,000, got " + documents);
     }
-    return new IndexQuery(request.toBuilder().setScanLimit(documents));
+    return with(request.toBuilder().setScanLimit(documents));
   }
 
   /** Only values that are greater than or equal to this. */
   public IndexQuery from(String value) {
-    return new IndexQuery(request.toBuilder().setFrom(value));
+    return with(request.toBuilder().setFrom(value));
   }
 
   /** Only values that are greater than this. */
   public IndexQuery above(String value) {
-    return new IndexQuery(request.toBuilder().setAbove(value));
+    return with(request.toBuilder().setAbove(value));
   }
 
   /** Only values that are less than this. */
   public IndexQuery to(String value) {
-    return new IndexQuery(request.toBuilder().setTo(value));
+    return with(request.toBuilder().setTo(value));
   }
 
   /** Only values that are less than or equal to this. */
   public IndexQuery through(String value) {
-    return new IndexQuery(request.toBuilder().setThrough(value));
+    return with(request.toBuilder().setThrough(value));
   }
 
   /** In the reverse of the index's order. */
   public IndexQuery reverse() {
-    return new IndexQuery(request.toBuilder().setReverse(true));
+    return with(request.toBuilder().setReverse(true));
   }
 
   /**
@@ -105,21 +116,35 @@ public final class IndexQuery {
     if (documents < 1 || documents > 1_000) {
       throw new IllegalArgumentException("limit must be from 1 to 1,000, got " + documents);
     }
-    return new IndexQuery(request.toBuilder().setLimit(documents));
+    return with(request.toBuilder().setLimit(documents));
   }
 
   /** Continues with the token that the previous page of the same query has returned. */
   public IndexQuery page(String token) {
-    return new IndexQuery(request.toBuilder().setPageToken(token));
+    return with(request.toBuilder().setPageToken(token));
   }
 
   /** Reads at {@link Consistency#LINEARIZABLE} instead of the default level of the namespace. */
   public IndexQuery linearizable() {
-    return new IndexQuery(request.toBuilder().setLinearizable(true));
+    return with(request.toBuilder().setLinearizable(true));
+  }
+
+  /** Limits the age of the result, as {@link ReadOptions#withMaxResultAge} does. */
+  public IndexQuery maxResultAge(Duration age) {
+    return new IndexQuery(request.toBuilder(), results.withMaxResultAge(age));
+  }
+
+  /** Adds the age and the condition of each page to a report. */
+  public IndexQuery reportTo(ResultReport report) {
+    return new IndexQuery(request.toBuilder(), results.withResultReport(report));
+  }
+
+  ReadOptions results() {
+    return results;
   }
 
   IndexQuery in(int namespaceId) {
-    return new IndexQuery(request.toBuilder().setNamespaceId(namespaceId));
+    return with(request.toBuilder().setNamespaceId(namespaceId));
   }
 
   QueryRequest toProto(String view) {

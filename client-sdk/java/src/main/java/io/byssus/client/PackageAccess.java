@@ -120,4 +120,9 @@ final class PackageAccess extends Access {
   public ByssusClientException interrupted(String message, Throwable cause) {
     return new CallInterruptedException(ErrorCode.DEADLINE_PASSED, message, cause);
   }
+
+  @Override
+  public void add(ResultReport report, ReadContext read) {
+    report.add(read);
+  }
 }

@@ -19,6 +19,8 @@ import java.util.OptionalLong;
  *     unsigned number of 1 and up; empty: the newest. Only versions that the namespace keeps are
  *     found. Other reads refuse it
  * @param namespaceId the id of the only namespace that may be read; 0: whichever has the name
+ * @param maxResultAge see {@link #withMaxResultAge}
+ * @param resultReport see {@link #withResultReport}
  */
 public record ReadOptions(
     Optional<Duration> deadline,
@@ -26,7 +28,9 @@ public record ReadOptions(
     Optional<Session> session,
     Optional<Criticality> criticality,
     OptionalLong atVersion,
-    int namespaceId) {
+    int namespaceId,
+    Optional<Duration> maxResultAge,
+    Optional<ResultReport> resultReport) {
   private static final ReadOptions DEFAULTS =
       new ReadOptions(
           Optional.empty(),
@@ -35,13 +39,37 @@ public record ReadOptions(
           Optional.empty(),
           OptionalLong.empty());
 
-  /** Checks that a deadline is positive. */
+  /** Checks that a deadline and a maximum age are positive. */
   public ReadOptions {
     Objects.requireNonNull(consistency);
     Objects.requireNonNull(session);
     Objects.requireNonNull(criticality);
     Objects.requireNonNull(atVersion);
+    Objects.requireNonNull(resultReport);
     deadline.ifPresent(Durations::requirePositive);
+    if (maxResultAge.filter(age -> age.isNegative() || age.isZero()).isPresent()) {
+      throw new IllegalArgumentException(
+          "maxResultAge must be positive, got " + maxResultAge.get());
+    }
+  }
+
+  /** Options without a maximum age and without a report. */
+  public ReadOptions(
+      Optional<Duration> deadline,
+      Optional<Consistency> consistency,
+      Optional<Session> session,
+      Optional<Criticality> criticality,
+      OptionalLong atVersion,
+      int namespaceId) {
+    this(
+        deadline,
+        consistency,
+        session,
+        criticality,
+        atVersion,
+        namespaceId,
+        Optional.empty(),
+        Optional.empty());
   }
 
   /** Options for whichever namespace has the name. */
@@ -62,31 +90,66 @@ public record ReadOptions(
   /** The same with another deadline, which must be positive. */
   public ReadOptions withDeadline(Duration newDeadline) {
     return new ReadOptions(
-        Optional.of(newDeadline), consistency, session, criticality, atVersion, namespaceId);
+        Optional.of(newDeadline),
+        consistency,
+        session,
+        criticality,
+        atVersion,
+        namespaceId,
+        maxResultAge,
+        resultReport);
   }
 
   /** The same at another level. */
   public ReadOptions withConsistency(Consistency newConsistency) {
     return new ReadOptions(
-        deadline, Optional.of(newConsistency), session, criticality, atVersion, namespaceId);
+        deadline,
+        Optional.of(newConsistency),
+        session,
+        criticality,
+        atVersion,
+        namespaceId,
+        maxResultAge,
+        resultReport);
   }
 
   /** The same in another session. */
   public ReadOptions withSession(Session newSession) {
     return new ReadOptions(
-        deadline, consistency, Optional.of(newSession), criticality, atVersion, namespaceId);
+        deadline,
+        consistency,
+        Optional.of(newSession),
+        criticality,
+        atVersion,
+        namespaceId,
+        maxResultAge,
+        resultReport);
   }
 
   /** The same, more or less critical. */
   public ReadOptions withCriticality(Criticality newCriticality) {
     return new ReadOptions(
-        deadline, consistency, session, Optional.of(newCriticality), atVersion, namespaceId);
+        deadline,
+        consistency,
+        session,
+        Optional.of(newCriticality),
+        atVersion,
+        namespaceId,
+        maxResultAge,
+        resultReport);
   }
 
   /** The same, reading the newest version that is not above this. */
   public ReadOptions withAtVersion(long version) {
     return new ReadOptions(
-        deadline, consistency, session, criticality, OptionalLong.of(version), namespaceId);
+        deadline,
+        consistency,
+        session,
+        criticality,
+        OptionalLong.of(version),
+        namespaceId,
+        maxResultAge,
+        resultReport);
   }
 
   /**
@@ -96,6 +159,36 @@ public record ReadOptions(
    * A page token always selects its own namespace.
    */
   public ReadOptions withNamespaceId(int id) {
-    return new ReadOptions(deadline, consistency, session, criticality, atVersion, id);
+    return new ReadOptions(
+        deadline, consistency, session, criticality, atVersion, id, maxResultAge, resultReport);
+  }
+
+  /**
+   * Fails the read with a {@link RefusedException} of the code {@code RESULT_TOO_OLD} if the result
+   * is older than this, or if its age is unknown. Only the results of a definition have an age.
+   */
+  public ReadOptions withMaxResultAge(Duration age) {
+    return new ReadOptions(
+        deadline,
+        consistency,
+        session,
+        criticality,
+        atVersion,
+        namespaceId,
+        Optional.of(age),
+        resultReport);
+  }
+
+  /** Adds the age and the condition of the result to a report, also if no record is found. */
+  public ReadOptions withResultReport(ResultReport report) {
+    return new ReadOptions(
+        deadline,
+        consistency,
+        session,
+        criticality,
+        atVersion,
+        namespaceId,
+        maxResultAge,
+        Optional.of(report));
   }
 }

@@ -158,6 +158,7 @@ public final class ScanAllCursor
     ScanStream.Event<ScanShardResponse> event = next.event();
     List<StoredRecord> records = List.of();
     if (event.piece() != null) {
+      terms.results().require(event.piece().getContext(), terms.requestId());
       records = scan.take(event.piece(), terms.session());
     } else {
       // Only a piece says that a shard is at its end: an end without one would hide records.

@@ -151,6 +151,7 @@ public final class ScanCursor
           stream = null;
           continue;
         }
+        terms.results().require(event.piece().getContext(), terms.requestId());
         stream.took();
         return progress.take(event.piece());
       }

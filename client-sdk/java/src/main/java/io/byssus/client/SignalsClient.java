@@ -1,6 +1,7 @@
 package io.byssus.client;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import io.byssus.client.signals.KeyValues;
 import io.byssus.client.signals.Member;
 import io.byssus.client.signals.MemberPage;
@@ -8,7 +9,6 @@ import io.byssus.client.signals.Signal;
 import io.byssus.client.signals.SignalQuery;
 import io.byssus.client.signals.UserSignals;
 import io.byssus.proto.kv.v1.Consistency;
-import io.byssus.proto.kv.v1.ReadOptions;
 import io.byssus.proto.signals.v1.ForgetUsersRequest;
 import io.byssus.proto.signals.v1.GetCurrentRequest;
 import io.byssus.proto.signals.v1.GetValuesRequest;
@@ -46,11 +46,15 @@ public final class SignalsClient {
   private final ByssusClient client;
   private final Optional<After> commits;
 
+  /** Only the maximum age and the report are set. */
+  private final ReadOptions results;
+
   SignalsClient(ByssusClient client) {
-    this(client, Optional.empty());
+    this(client, Optional.empty(), ReadOptions.defaults());
   }
 
-  private SignalsClient(ByssusClient client, Optional<After> commits) {
+  private SignalsClient(ByssusClient client, Optional<After> commits, ReadOptions results) {
+    this.results = results;
     this.client = client;
     this.commits = commits;
   }
@@ -61,7 +65,24 @@ public final class SignalsClient {
    * Several definitions are awaited and read in turn, within one timeout.
    */
   public SignalsClient after(After awaited) {
-    return new SignalsClient(client, Optional.of(awaited));
+    return new SignalsClient(client, Optional.of(awaited), results);
+  }
+
+  /** Returns a client whose reads limit their age, as {@link ReadOptions#withMaxResultAge} does. */
+  public SignalsClient maxResultAge(Duration age) {
+    return new SignalsClient(client, commits, results.withMaxResultAge(age));
+  }
+
+  /** Returns a client that adds the age and the condition of each read to a report. */
+  public SignalsClient reportTo(ResultReport report) {
+    return new SignalsClient(client, commits, results.withResultReport(report));
+  }
+
+  private <Q, R extends Message> R call(
+      Duration deadline, MethodDescriptor<Q, R> method, Q request) {
+    R response = client.call(deadline, method, request);
+    client.checkResult(results, response);
+    return response;
   }
 
   /**
@@ -69,13 +90,13 @@ public final class SignalsClient {
    *
    * @param request returns the request for some of the names
    */
-  private <Q, R> List<R> read(
+  private <Q, R extends Message> List<R> read(
       MethodDescriptor<Q, R> method,
       List<String> names,
-      BiFunction<List<String>, ReadOptions, Q> request) {
+      BiFunction<List<String>, io.byssus.proto.kv.v1.ReadOptions, Q> request) {
     if (commits.isEmpty() || names.isEmpty()) {
-      Q plain = request.apply(names, ReadOptions.getDefaultInstance());
-      return List.of(client.call(client.defaults().readDeadline(), method, plain));
+      Q plain = request.apply(names, io.byssus.proto.kv.v1.ReadOptions.getDefaultInstance());
+      return List.of(call(client.defaults().readDeadline(), method, plain));
     }
     Supplier<Duration> left = commits.get().startTimeout(client);
     List<R> responses = new ArrayList<>();
@@ -84,7 +105,7 @@ public final class SignalsClient {
           id ->
               request.apply(
                   List.of(name),
-                  ReadOptions.newBuilder()
+                  io.byssus.proto.kv.v1.ReadOptions.newBuilder()
                       .setConsistency(Consistency.LINEARIZABLE)
                       .setNamespaceId(id)
                       .build());
@@ -95,8 +116,7 @@ public final class SignalsClient {
                   client,
                   name,
                   left,
-                  options ->
-                      client.call(left.get(), method, awaited.apply(options.namespaceId()))));
+                  options -> call(left.get(), method, awaited.apply(options.namespaceId()))));
     }
     return responses;
   }

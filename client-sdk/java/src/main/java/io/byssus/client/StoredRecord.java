@@ -1,7 +1,9 @@
 package io.byssus.client;
 
 import com.google.protobuf.ByteString;
+import io.byssus.model.ErrorValue;
 import io.byssus.model.Position;
+import io.byssus.model.ResultConditions;
 import io.byssus.proto.kv.v1.ReadContext;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -88,6 +90,14 @@ public final class StoredRecord {
     return context.hasResultAgeMs()
         ? Optional.of(Duration.ofMillis(context.getResultAgeMs()))
         : Optional.empty();
+  }
+
+  /** For the results of a definition: why the record is not current or not complete. */
+  public Optional<ResultCondition> resultCondition() {
+    return ResultCondition.of(
+        !context.hasResultCondition() || ErrorValue.occursIn(value)
+            ? context.getResultCondition()
+            : ResultConditions.withoutErrorValues(context));
   }
 
   @Override

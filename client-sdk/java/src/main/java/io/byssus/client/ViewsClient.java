@@ -96,6 +96,7 @@ public final class ViewsClient {
                 () ->
                     client.call(
                         deadline, ViewServiceGrpc.getQueryIndexMethod(), query.toProto(view)));
+    client.checkResult(query.results(), page);
     return new IndexPage(
         page.getDocumentsList().stream()
             .map(

@@ -344,7 +344,7 @@ final class FakeDispatcher extends KvServiceGrpc.KvServiceImplBase implements Au
   }
 
   static ReadContext context(FakeShard shard) {
-    return ReadContext.newBuilder()
+    return shard.result.toBuilder()
         .setShard(shard.number())
         .setPosition(shard.applied())
         .setAgeMs(12)

@@ -3,6 +3,7 @@ package io.byssus.client;
 import com.google.protobuf.ByteString;
 import io.byssus.model.Limits;
 import io.byssus.model.Position;
+import io.byssus.proto.kv.v1.ReadContext;
 import io.byssus.proto.kv.v1.WriteFailure;
 import io.byssus.proto.kv.v1.WriteFailureReason;
 import io.byssus.proto.kv.v1.WriteOperation;
@@ -23,6 +24,10 @@ final class FakeShard {
   private final TreeMap<Key, StoredValue> records = new TreeMap<>();
   private final List<Applied> history = new ArrayList<>();
   private final int number;
+
+  /** The age and the condition that reads of this shard report. */
+  volatile ReadContext result = ReadContext.getDefaultInstance();
+
   private int incarnation = 1;
   private long nextOffset = 1;
   private long clockMillis;

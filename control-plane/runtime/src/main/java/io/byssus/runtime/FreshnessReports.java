@@ -1,5 +1,6 @@
 package io.byssus.runtime;
 
+import com.google.common.collect.Sets;
 import io.byssus.model.ResultConditions;
 import io.byssus.proto.definitions.v1.Freshness;
 import io.byssus.proto.definitions.v1.Generation;
@@ -23,14 +24,63 @@ public final class FreshnessReports {
   private FreshnessReports() {}
 
   /**
-   * Combines a report with the next one of its generation. The time does not decrease, although a
-   * task that has restarted reports none.
+   * Combines a report with the next one of its generation. The time does not decrease, and a hold
+   * does not end, although a task that has restarted reports neither. {@code HIDDEN_VALUES} ends
+   * only when the time advances, because the results contain the values until then.
    */
   public static FreshnessReport merge(FreshnessReport last, FreshnessReport next) {
-    return next.getAsOfMs() >= last.getAsOfMs() ? next : heldBy(last, condition(next));
+    FreshnessReport whole = mergeWhole(last, next);
+    if (!last.hasOtherMirrors() && !next.hasOtherMirrors()) {
+      return whole;
+    }
+    FreshnessReport others = mergeWhole(ofOtherMirrors(last), ofOtherMirrors(next));
+    FreshnessReport.Builder merged = whole.toBuilder().clearHeldMirrors().clearOtherMirrors();
+    for (String name :
+        Sets.union(last.getHeldMirrorsMap().keySet(), next.getHeldMirrorsMap().keySet())) {
+      FreshnessReport mirror = mergeWhole(ofNamespace(last, name), ofNamespace(next, name));
+      if (mirror.getAsOfMs() < others.getAsOfMs() || mirror.getHold() != others.getHold()) {
+        merged.putHeldMirrors(name, mirror).setOtherMirrors(others);
+      }
+    }
+    return merged.build();
   }
 
-  /** A report in which all times have the same obstacle. */
+  private static FreshnessReport mergeWhole(FreshnessReport last, FreshnessReport next) {
+    boolean repeats = next.getAsOfMs() == last.getAsOfMs() && next.getAsOfMs() > 0;
+    if (next.getAsOfMs() > last.getAsOfMs() || (repeats && last.getHold() != Code.HIDDEN_VALUES)) {
+      return next;
+    }
+    ResultCondition obstacle = retain(condition(last), condition(next));
+    return next.getAsOfMs() < last.getAsOfMs()
+        ? heldBy(last, obstacle)
+        : hold(next.toBuilder(), obstacle).build();
+  }
+
+  /** The obstacle after a report that has no information about capture's holds. */
+  public static ResultCondition retain(ResultCondition last, ResultCondition next) {
+    boolean ofCapture = ResultConditions.needsOperator(last.getCode()) && !isStop(last.getCode());
+    boolean uninformed = next.getCode() == Code.BEHIND || !ResultConditions.isSet(next);
+    return last.getCode() == Code.HIDDEN_VALUES || (ofCapture && uninformed) ? last : next;
+  }
+
+  /** Whether a code follows from the stored definitions, and not from a measurement. */
+  public static boolean isStop(Code code) {
+    return code == Code.PAUSED || code == Code.FROZEN;
+  }
+
+  /** The time and the obstacle of one of a generation's namespaces, given by its own name. */
+  public static FreshnessReport ofNamespace(FreshnessReport report, String namespace) {
+    return report.getHeldMirrorsOrDefault(namespace, ofOtherMirrors(report));
+  }
+
+  private static FreshnessReport ofOtherMirrors(FreshnessReport report) {
+    return report.hasOtherMirrors()
+        ? report.getOtherMirrors()
+        : hold(FreshnessReport.newBuilder().setAsOfMs(report.getAsOfMs()), condition(report))
+            .build();
+  }
+
+  /** A report in which the generation and all its inputs have the same obstacle. */
   public static FreshnessReport heldBy(FreshnessReport report, ResultCondition obstacle) {
     FreshnessReport.Builder held = hold(report.toBuilder().clearHeldBy(), obstacle);
     held.getInputsBuilderList().forEach(input -> hold(input.clearHeldBy(), obstacle));
@@ -79,11 +129,28 @@ public final class FreshnessReports {
     if (cause.isEmpty()) {
       return ResultConditions.NONE;
     }
-    String state = ResultConditions.needsOperator(code) ? "holds the result" : "is behind";
+    String state =
+        code == Code.INPUT_LOST
+            ? "has lost input"
+            : ResultConditions.needsOperator(code) ? "holds the result" : "is behind";
     return condition(
         code,
         "%s %s %s, because %s; see 'byssus describe %1$s %2$s'"
             .formatted(kind, name, state, cause));
+  }
+
+  /** The obstacle of a definition that is paused. */
+  public static ResultCondition paused(String kind, String name) {
+    return condition(
+        Code.PAUSED, "%s %s is paused; run 'byssus resume %1$s %2$s'".formatted(kind, name));
+  }
+
+  /** The obstacle of a definition that is frozen. */
+  public static ResultCondition frozen(String kind, String name) {
+    return condition(
+        Code.FROZEN,
+        "%s %s is frozen after a log recovery or restore; run 'byssus admin rebuild-definitions'"
+            .formatted(kind, name));
   }
 
   /** The text of an {@link #obstacle(Code, String, String, String)} that is {@code BEHIND}. */

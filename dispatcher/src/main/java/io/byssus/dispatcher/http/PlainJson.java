@@ -37,8 +37,11 @@ final class PlainJson {
                   .build())
           .build();
 
-  /** The field that plain routes return as a header instead. */
+  /** A field that plain routes return as a header instead. */
   static final String RESULT_AGE = "result_age_ms";
+
+  /** A field that plain routes return as two headers instead. */
+  static final String RESULT_CONDITION = "result_condition";
 
   private PlainJson() {}
 
@@ -46,7 +49,9 @@ final class PlainJson {
   static JsonObject of(Message message, List<String> jsonFields) {
     JsonObject json = new JsonObject();
     for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
-      if (field.getName().equals(RESULT_AGE) || field.getName().equals("result_condition")) {
+      if (field.getName().equals(RESULT_AGE)
+          || field.getName().equals(RESULT_CONDITION)
+          || field.getName().equals("result_condition")) {
         continue;
       }
       Object value = message.getField(field);

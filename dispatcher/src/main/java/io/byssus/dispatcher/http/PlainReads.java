@@ -13,12 +13,14 @@ import io.byssus.proto.kv.v1.GetResponse;
 import io.byssus.proto.kv.v1.MultiScanRequest;
 import io.byssus.proto.kv.v1.MultiScanResponse;
 import io.byssus.proto.kv.v1.ReadOptions;
+import io.byssus.proto.kv.v1.ResultCondition;
 import io.byssus.proto.kv.v1.ScanRecord;
 import io.byssus.proto.kv.v1.ScanRequest;
 import io.byssus.proto.kv.v1.ScanResult;
 import io.byssus.proto.log.v1.RecordTag;
 import io.grpc.Status;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +29,7 @@ import java.util.Optional;
 final class PlainReads {
   private static final int DEFAULT_LIMIT = 100;
   private static final int MAX_LIMIT = 1_000;
+  private static final String MAX_AGE = "maxResultAgeMs";
 
   private PlainReads() {}
 
@@ -65,6 +68,25 @@ final class PlainReads {
     if (age != null && read.hasField(age)) {
       exchange.responseHeaders().set("x-byssus-result-age-ms", read.getField(age));
     }
+    FieldDescriptor field = PlainCall.field(read, PlainJson.RESULT_CONDITION);
+    if (field != null
+        && read.hasField(field)
+        && read.getField(field) instanceof ResultCondition condition) {
+      exchange
+          .responseHeaders()
+          .set("x-byssus-result-condition", condition.getCode().name())
+          .set("x-byssus-result-reason", headerText(condition.getReason()));
+    }
+  }
+
+  /** Percent-encodes the bytes that a header cannot contain, such as those of a table's name. */
+  private static String headerText(String text) {
+    var encoded = new StringBuilder();
+    for (byte each : text.strip().getBytes(StandardCharsets.UTF_8)) {
+      boolean plain = each >= ' ' && each <= '~' && each != '%';
+      encoded.append(plain ? Character.toString(each) : "%%%02X".formatted(each));
+    }
+    return encoded.toString();
   }
 
   private static void respondWithoutTag(PlainCall call, JsonObject json) {
@@ -144,9 +166,18 @@ final class PlainReads {
 
   /** Calls a family's RPC, whose messages the dispatcher has only as descriptors. */
   static void query(PlainCall call) {
+    if (call.parameters().has(MAX_AGE)) {
+      call.parameters().number(MAX_AGE, 1, Long.MAX_VALUE);
+    }
     Message.Builder request = call.parameters().toRequest(call.method().emptyRequest());
+    boolean hasOptions = PlainCall.field(request, "options") != null;
     call.read(
-        id -> id == 0 ? request.build() : awaited(request, id),
+        id ->
+            hasOptions
+                ? request
+                    .setField(PlainCall.field(request, "options"), options(call.parameters(), id))
+                    .build()
+                : id == 0 ? request.build() : awaited(request, id),
         response -> {
           addResultAge(call.exchange(), response);
           respondWithoutTag(call, PlainJson.of(response, call.route().jsonFields()));
@@ -155,13 +186,7 @@ final class PlainReads {
 
   /** A request that reads an awaited namespace linearizably. */
   private static Message awaited(Message.Builder request, int id) {
-    FieldDescriptor options = PlainCall.field(request, "options");
-    if (options != null) {
-      var awaited = ReadOptions.newBuilder().setNamespaceId(id);
-      return request
-          .setField(options, awaited.setConsistency(Consistency.LINEARIZABLE).build())
-          .build();
-    }
+
     return request
         .setField(PlainCall.field(request, "namespace_id"), id)
         .setField(PlainCall.field(request, "linearizable"), true)
@@ -170,6 +195,9 @@ final class PlainReads {
 
   private static ReadOptions options(PlainParameters given, int awaitedId) {
     var options = ReadOptions.newBuilder().setNamespaceId(awaitedId);
+    if (given.has(MAX_AGE)) {
+      options.setMaxResultAgeMs(given.number(MAX_AGE, 1, Long.MAX_VALUE));
+    }
     if (awaitedId != 0) {
       options.setConsistency(Consistency.LINEARIZABLE);
     } else if (given.has("consistency")) {

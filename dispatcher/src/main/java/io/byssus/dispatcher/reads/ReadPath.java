@@ -30,11 +30,13 @@ import io.byssus.proto.kv.v1.ReadChangesRequest;
 import io.byssus.proto.kv.v1.ReadChangesResponse;
 import io.byssus.proto.kv.v1.ReadChunkRequest;
 import io.byssus.proto.kv.v1.ReadChunkResponse;
+import io.byssus.proto.kv.v1.ReadContext;
 import io.byssus.proto.kv.v1.ReadOptions;
 import io.byssus.proto.kv.v1.ResolveRequest;
 import io.byssus.proto.kv.v1.ResolveResponse;
 import io.byssus.proto.kv.v1.ScanRequest;
 import io.byssus.proto.kv.v1.ScanResponse;
+import io.byssus.proto.kv.v1.ScanResult;
 import io.byssus.proto.kv.v1.ScanShardRequest;
 import io.byssus.proto.kv.v1.ScanShardResponse;
 import io.byssus.proto.log.v1.WriterStamp;
@@ -147,7 +149,19 @@ public final class ReadPath {
         request.getOptions().getNamespaceId(),
         request.getKey().getPartitionKey(),
         deadline,
-        namespace -> reader.get(request, namespace, deadline, this::cachedOrShared));
+        namespace ->
+            ResultGuard.check(
+                namespace,
+                request.getOptions(),
+                // A cached response can be older than the limit although the result is not.
+                reader.get(
+                    request,
+                    namespace,
+                    deadline,
+                    request.getOptions().getMaxResultAgeMs() == 0
+                        ? this::cachedOrShared
+                        : shared::get),
+                response -> List.of(response.getContext())));
   }
 
   private CompletableFuture<GetResponse> cachedOrShared(
@@ -182,7 +196,12 @@ public final class ReadPath {
         request.getOptions().getNamespaceId(),
         RequestCounter.anyKey(request.getKeysList(), key -> key.getPartitionKey()),
         deadline,
-        namespace -> reader.multiGet(request, namespace, deadline));
+        namespace ->
+            ResultGuard.check(
+                namespace,
+                request.getOptions(),
+                reader.multiGet(request, namespace, deadline),
+                MultiGetResponse::getContextsList));
   }
 
   /** Reads a page of each of many scans, those that cannot be read answered each by an error. */
@@ -195,7 +214,19 @@ public final class ReadPath {
         goesOn ? ANY : request.getOptions().getNamespaceId(),
         RequestCounter.anyKey(request.getScansList(), scan -> scan.getPartitionKey()),
         deadline,
-        namespace -> reader.multiScan(request, namespace, deadline));
+        namespace ->
+            ResultGuard.check(
+                namespace,
+                request.getOptions(),
+                reader.multiScan(request, namespace, deadline),
+                ReadPath::contexts));
+  }
+
+  private static List<ReadContext> contexts(MultiScanResponse response) {
+    return response.getResultsList().stream()
+        .filter(ScanResult::hasPage)
+        .map(result -> result.getPage().getContext())
+        .toList();
   }
 
   /** Lists a page of the versions of a record. */
@@ -206,7 +237,12 @@ public final class ReadPath {
         expectedId(request.getPageToken(), request.getOptions()),
         request.getKey().getPartitionKey(),
         deadline,
-        namespace -> reader.listVersions(request, namespace, deadline));
+        namespace ->
+            ResultGuard.check(
+                namespace,
+                request.getOptions(),
+                reader.listVersions(request, namespace, deadline),
+                response -> List.of(response.getContext())));
   }
 
   /** Reads the changes of a namespace in one shard. */
@@ -248,6 +284,7 @@ public final class ReadPath {
           ClusterImage.checkId(namespace, expectedId);
           return reader.scan(request, namespace);
         },
+        request.getOptions(),
         caller);
   }
 
@@ -272,12 +309,13 @@ public final class ReadPath {
         request.getNamespace(),
         ByteString.EMPTY,
         namespace -> reader.scanShard(request, namespace),
+        request.getOptions(),
         caller);
   }
 
   /** Scans a shard for another part of this process. */
   void scanShard(ScanShardRequest request, CollectedScan<ScanShardResponse> sink) {
-    ScanRelay<ScanShardResponse> relay = relay(sink);
+    ScanRelay<ScanShardResponse> relay = relay(sink, request.getOptions());
     sink.result().thenRun(relay::cancel);
     start(
         relay,
@@ -290,20 +328,23 @@ public final class ReadPath {
       String name,
       ByteString partitionKey,
       Function<NamespaceEntry, ScanPlan<?, ?, A>> plan,
+      ReadOptions options,
       ServerCallStreamObserver<A> caller) {
-    ScanRelay<A> relay = relay(new CallerSink<>(caller));
+    ScanRelay<A> relay = relay(new CallerSink<>(caller), options);
     caller.setOnCancelHandler(relay::cancel);
     caller.setOnReadyHandler(relay::readerReady);
     start(relay, name, partitionKey, plan);
   }
 
-  private <A> ScanRelay<A> relay(ScanSink<A> sink) {
+  private <A> ScanRelay<A> relay(ScanSink<A> sink, ReadOptions options) {
     Context context = Context.current();
-    return reader.relay(
-        sink,
-        context.getDeadline() == null
-            ? Optional.empty()
-            : Optional.of(CallDeadline.of(context, nanoTime)));
+    return reader
+        .relay(
+            sink,
+            context.getDeadline() == null
+                ? Optional.empty()
+                : Optional.of(CallDeadline.of(context, nanoTime)))
+        .refusing(new ResultGuard(options)::refusal);
   }
 
   private <A> void start(

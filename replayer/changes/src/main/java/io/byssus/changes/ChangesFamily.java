@@ -19,8 +19,10 @@ import io.byssus.sinks.SinkNames;
 import io.byssus.sinks.SinkSpec;
 import io.byssus.sinks.TargetSpec;
 import io.byssus.sinks.kind.SinkKind;
+import io.byssus.sinks.namespaces.NamespacesSpec;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.TableGeneration;
+import io.byssus.tables.TableName;
 import io.byssus.tables.flow.FlowContext;
 import io.byssus.tables.flow.GenerationFlow;
 import io.byssus.tables.flow.RowLookup;
@@ -28,6 +30,7 @@ import io.byssus.tables.flow.TableFamily;
 import io.grpc.BindableService;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Registers change data capture: sources, sinks and verifications. */
 public final class ChangesFamily implements TableFamily {
@@ -108,6 +111,16 @@ public final class ChangesFamily implements TableFamily {
         new SinkNames(context.clusterName(), generation.definition().name(), generation.number());
     return target(generation.spec())
         .flow(generation, table -> sink.namespace(table).equals(namespace), context);
+  }
+
+  @Override
+  public Optional<Function<TableName, String>> mirrors(
+      TableGeneration generation, FlowContext context) {
+    var sink =
+        new SinkNames(context.clusterName(), generation.definition().name(), generation.number());
+    return target(generation.spec()) instanceof NamespacesSpec
+        ? Optional.of(sink::namespace)
+        : Optional.empty();
   }
 
   @Override

@@ -2,6 +2,10 @@ package io.byssus.tables;
 
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
+import io.byssus.model.ResultConditions;
+import io.byssus.proto.kv.v1.ResultCondition;
+import io.byssus.proto.kv.v1.ResultCondition.Code;
+import io.byssus.runtime.FreshnessReports;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
 import java.time.Duration;
@@ -38,6 +42,7 @@ public final class ProbeSender implements AutoCloseable {
     final Probe probe;
     long sendAt = System.nanoTime();
     String heldBy = SILENT;
+    Code hold = Code.BEHIND;
 
     Open(Probe probe) {
       this.probe = probe;
@@ -85,6 +90,7 @@ public final class ProbeSender implements AutoCloseable {
           (source, one) -> {
             if (one.probe.id().equals(response.id())) {
               one.heldBy = response.heldBy();
+              one.hold = response.hold();
               if (one.heldBy.isEmpty()) {
                 complete.put(source, response.positions());
               }
@@ -107,9 +113,18 @@ public final class ProbeSender implements AutoCloseable {
     return Optional.ofNullable(open.get(source)).map(one -> held(source, one.heldBy));
   }
 
+  /** The hold that a source has returned for its probe, if it needs an operator. */
+  public Optional<ResultCondition> hold(ChangeTopics source) {
+    return Optional.ofNullable(open.get(source))
+        .filter(one -> ResultConditions.needsOperator(one.hold))
+        .map(
+            one ->
+                FreshnessReports.obstacle(
+                    one.hold, ChangeTopics.SOURCE_KIND, source.source(), one.heldBy));
+  }
+
   private static String held(ChangeTopics source, String reason) {
-    return "ChangeSource %s is behind, because %s; see 'byssus describe ChangeSource %1$s'"
-        .formatted(source.source(), reason);
+    return FreshnessReports.obstacle(ChangeTopics.SOURCE_KIND, source.source(), reason);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.byssus.server;
 
+import com.google.protobuf.ByteString;
 import io.byssus.proto.internal.v1.ShardKeyResults;
 import io.byssus.proto.internal.v1.ShardKeys;
 import io.byssus.proto.internal.v1.ShardView;
@@ -13,6 +14,7 @@ import io.byssus.storage.StoredRecord;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 
 /** The records of one shard that a multi-get reads. */
 record KeysOfShard(int namespaceId, ShardKeys asked)
@@ -49,5 +51,10 @@ record KeysOfShard(int namespaceId, ShardKeys asked)
     ShardKeyResults.Builder whole = ShardKeyResults.newBuilder().addAllResults(results);
     context.ifPresent(whole::setContext);
     return whole.build();
+  }
+
+  @Override
+  public Stream<ByteString> values(KeyResult result) {
+    return Stream.of(result.getRecord().getValue());
   }
 }

@@ -1,5 +1,6 @@
 package io.byssus.server;
 
+import com.google.protobuf.ByteString;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.Limits;
@@ -15,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 
 /**
  * Reads from several replicas for one call; what goes wrong with one replica is the error of what
@@ -46,6 +48,9 @@ final class MultiRead<R, S> {
     R read(Shard shard, int index, IntPredicate room);
 
     R failed(KeyError error);
+
+    /** The values in a result. */
+    Stream<ByteString> values(R result);
 
     /**
      * The results, one for each thing that was read, in their order.
@@ -117,7 +122,10 @@ final class MultiRead<R, S> {
       for (int i = 0; i < asked.size(); i++) {
         results.add(asked.read(shard, i, this::take));
       }
-      return asked.results(results, Optional.of(held.context(asked.namespaceId())));
+      return asked.results(
+          results,
+          Optional.of(
+              held.context(asked.namespaceId(), () -> results.stream().flatMap(asked::values))));
     }
 
     private boolean take(int recordBytes) {

@@ -6,8 +6,10 @@ import io.byssus.clustermap.ClusterImage;
 import io.byssus.clustermap.Replacements;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
+import io.byssus.model.ResultConditions;
 import io.byssus.proto.admin.v1.NamespaceState;
 import io.byssus.proto.internal.v1.NamespaceEntry;
+import io.byssus.proto.kv.v1.ResultCondition;
 import io.byssus.runtime.PaidCalls;
 import io.byssus.runtime.access.CallerName;
 import io.byssus.runtime.quotas.QuotaGate;
@@ -40,13 +42,16 @@ final class NamespaceGate {
   private final Supplier<ClusterImage> map;
   private final QuotaGate quotas;
   private final ReadWaits waits;
+  private final ResultTimes results;
   private final Map<CompletableFuture<Void>, Integer> waiting = new HashMap<>();
   private volatile Loaded loaded = new Loaded(-1, new BitSet());
 
   /** The namespaces that bulk loads have created, as of one revision of the map. */
   private record Loaded(long revision, BitSet ids) {}
 
-  NamespaceGate(Supplier<ClusterImage> map, QuotaGate quotas, ReadWaits waits) {
+  NamespaceGate(
+      Supplier<ClusterImage> map, QuotaGate quotas, ReadWaits waits, ResultTimes results) {
+    this.results = results;
     this.map = map;
     this.quotas = quotas;
     this.waits = waits;
@@ -71,7 +76,22 @@ final class NamespaceGate {
   /** Whether reads of a namespace pass without waiting, for the map or for their quota. */
   boolean isOpen(int namespaceId) {
     ClusterImage image = map.get();
-    return image.isInUse(namespaceId) && !pays(image, namespaceId);
+    return image.isInUse(namespaceId)
+        && !pays(image, namespaceId)
+        && refusal(namespaceId).isEmpty();
+  }
+
+  /** A dispatcher refuses its own callers, except for the replayers that remove the values. */
+  private Optional<ResultCondition> refusal(int namespaceId) {
+    return results.refusal(namespaceId).filter(any -> !PaidCalls.current());
+  }
+
+  /** Fails with RESULT_HELD if the results in a namespace may contain hidden values. */
+  void checkNotHidden(int namespaceId) {
+    Optional<ResultCondition> refusal = results.refusal(namespaceId);
+    if (refusal.isPresent()) {
+      throw ResultConditions.refusedError(refusal.get());
+    }
   }
 
   /**
@@ -115,10 +135,14 @@ final class NamespaceGate {
   }
 
   /**
-   * Completes where the namespace is in use, and has quota left. Fails with NAMESPACE_NOT_FOUND or
-   * OVERLOADED.
+   * Completes where the namespace is in use, and has quota left. Fails with NAMESPACE_NOT_FOUND,
+   * RESULT_HELD or OVERLOADED.
    */
   CompletableFuture<Void> pass(int namespaceId) {
+    Optional<ResultCondition> refusal = refusal(namespaceId);
+    if (refusal.isPresent()) {
+      return CompletableFuture.failedFuture(ResultConditions.refusedError(refusal.get()));
+    }
     ClusterImage image = map.get();
     Deadline deadline = Context.current().getDeadline();
     long listens = deadline == null ? Long.MAX_VALUE : deadline.timeRemaining(TimeUnit.NANOSECONDS);

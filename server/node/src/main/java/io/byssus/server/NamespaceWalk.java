@@ -1,5 +1,6 @@
 package io.byssus.server;
 
+import com.google.protobuf.ByteString;
 import io.byssus.proto.internal.v1.ShardScanNamespaceRequest;
 import io.byssus.proto.internal.v1.ShardScanNamespaceResponse;
 import io.byssus.proto.kv.v1.Key;
@@ -9,6 +10,7 @@ import io.byssus.storage.RecordKey;
 import io.byssus.storage.Shard;
 import io.byssus.storage.ShardScan;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The records of a namespace that one shard holds. */
 final class NamespaceWalk implements RecordWalk<ShardScanNamespaceResponse> {
@@ -55,5 +57,10 @@ final class NamespaceWalk implements RecordWalk<ShardScanNamespaceResponse> {
   @Override
   public long limit() {
     return request.getLimit();
+  }
+
+  @Override
+  public Stream<ByteString> values() {
+    return piece.getRecordsList().stream().map(one -> one.getRecord().getValue());
   }
 }

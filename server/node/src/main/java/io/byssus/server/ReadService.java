@@ -232,6 +232,7 @@ final class ReadService implements BindableService {
     Replica replica = host.replica(request.getView().getShard());
     ShardChecks.check(request);
     int id = request.getRead().getNamespaceId();
+    namespaces.checkNotHidden(id);
     return namespaces.charged(
         id, namespaces.pass(replica, id).thenCompose(known -> changes.poll(replica, request)));
   }
@@ -240,6 +241,7 @@ final class ReadService implements BindableService {
     Replica replica = host.replica(request.getView().getShard());
     ShardChecks.check(request);
     int id = request.getRead().getNamespaceId();
+    namespaces.checkNotHidden(id);
     return namespaces.charged(
         id,
         namespaces

@@ -6,7 +6,6 @@ import io.byssus.proto.internal.v1.ShardView;
 import io.byssus.proto.kv.v1.Consistency;
 import io.byssus.runtime.FaultPoint;
 import io.byssus.storage.Shard;
-import java.time.Clock;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -28,9 +27,10 @@ final class ReadViews {
 
   private final ReadWaits waits;
   private final Barriers barriers;
-  private final ResultTimes results = new ResultTimes(Clock.systemUTC()::millis);
+  private final ResultTimes results;
 
-  ReadViews(ReadWaits waits, Barriers barriers) {
+  ReadViews(ReadWaits waits, Barriers barriers, ResultTimes results) {
+    this.results = results;
     this.waits = waits;
     this.barriers = barriers;
   }

@@ -1,8 +1,11 @@
 package io.byssus.server;
 
+import com.google.protobuf.ByteString;
 import io.byssus.proto.kv.v1.ReadContext;
 import io.byssus.storage.Shard;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * A replica that is as a read wanted it.
@@ -30,12 +33,15 @@ record ReadableReplica(Replica replica, OptionalLong provenNanos, ResultTimes re
    * @param freshNanos the moment, of the replica's clock, before which it lacked no write
    */
   record Held(Replica replica, long position, long freshNanos, ResultTimes results) {
-    /** What an answer is worth that was read just before. */
-    ReadContext context(int namespaceId) {
+    /**
+     * The context of a response that was read just before.
+     *
+     * @param values the values in the response, which are examined only if they are results
+     */
+    ReadContext context(int namespaceId, Supplier<Stream<ByteString>> values) {
       ReadContext.Builder context = replica.context(position, freshNanos);
-      long resultAgeMs = results.ageMs(namespaceId, freshNanos);
-      if (resultAgeMs != ResultTimes.UNKNOWN) {
-        context.setResultAgeMs(resultAgeMs);
+      if (results.isDerived(namespaceId)) {
+        results.mark(context, namespaceId, freshNanos, values.get());
       }
       return context.build();
     }

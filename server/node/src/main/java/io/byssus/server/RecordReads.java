@@ -48,7 +48,7 @@ final class RecordReads {
         request.getAtVersion() == 0
             ? shard.get(namespaceId, partitionKey, key.getSortKey())
             : shard.get(namespaceId, partitionKey, key.getSortKey(), request.getAtVersion());
-    return answer(held.context(namespaceId), found);
+    return answer(held, namespaceId, found);
   }
 
   /** The same without reading from disk; empty where that does not do. */
@@ -62,11 +62,13 @@ final class RecordReads {
     MemoryRead read =
         shard.getFromMemory(request.getNamespaceId(), key.getPartitionKey(), key.getSortKey());
     return read.known()
-        ? Optional.of(answer(held.context(request.getNamespaceId()), read.record()))
+        ? Optional.of(answer(held, request.getNamespaceId(), read.record()))
         : Optional.empty();
   }
 
-  private static GetResponse answer(ReadContext context, Optional<StoredRecord> found) {
+  private static GetResponse answer(
+      ReadableReplica.Held held, int namespaceId, Optional<StoredRecord> found) {
+    ReadContext context = held.context(namespaceId, () -> found.stream().map(StoredRecord::value));
     GetResponse.Builder answer = GetResponse.newBuilder();
     found.ifPresent(record -> answer.setRecord(encode(record)));
     return answer.setContext(context).build();
@@ -98,7 +100,13 @@ final class RecordReads {
     ShardListVersionsResponse.Builder answer =
         ShardListVersionsResponse.newBuilder()
             .setEnd(list.end())
-            .setContext(held.context(request.getNamespaceId()));
+            .setContext(
+                held.context(
+                    request.getNamespaceId(),
+                    () ->
+                        list.versions().stream()
+                            .filter(one -> !one.deleted())
+                            .map(StoredVersion::value)));
     list.versions().forEach(version -> answer.addVersions(encode(version)));
     return answer.build();
   }

@@ -161,7 +161,7 @@ final class RecordStream<T> {
         if (isOver()) {
           return;
         }
-        T piece = walk.piece(scan.isEnd(), held.context(walk.namespaceId()));
+        T piece = walk.piece(scan.isEnd(), held.context(walk.namespaceId(), walk::values));
         paid = sending.apply(piece);
         caller.onNext(piece);
         if (scan.isEnd() || limitReached()) {

@@ -1,8 +1,10 @@
 package io.byssus.server;
 
+import com.google.protobuf.ByteString;
 import io.byssus.proto.kv.v1.ReadContext;
 import io.byssus.storage.Shard;
 import io.byssus.storage.ShardScan;
+import java.util.stream.Stream;
 
 /**
  * What a stream of records walks over, and the piece that it gathers. Not shared among threads.
@@ -24,4 +26,7 @@ interface RecordWalk<T> {
 
   /** How many records the caller wants at the most; 0: no bound. */
   long limit();
+
+  /** The values that were taken for the next chunk. */
+  Stream<ByteString> values();
 }

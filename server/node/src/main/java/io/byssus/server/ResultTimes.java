@@ -1,50 +1,149 @@
 package io.byssus.server;
 
+import com.google.protobuf.ByteString;
+import io.byssus.clustermap.ClusterImage;
+import io.byssus.model.ErrorValue;
+import io.byssus.model.ResultConditions;
+import io.byssus.proto.internal.v1.HeartbeatResponse;
+import io.byssus.proto.kv.v1.ReadContext;
+import io.byssus.proto.kv.v1.ResultCondition;
+import io.byssus.proto.kv.v1.ResultCondition.Code;
+import io.byssus.runtime.FreshnessReports;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The freshness of the namespaces that hold results of definitions, as the control plane has
- * reported it. A report applies to a replica only once that has all writes which were acknowledged
- * when the report arrived, so the last few reports are kept. Thread-safe; reads take no lock.
+ * The age and the condition of the namespaces that hold results of definitions, as the control
+ * plane has reported them. A report's time applies to a replica only once that has all writes which
+ * were acknowledged when the report arrived, so the last few reports are kept. Thread-safe; reads
+ * take no lock.
  */
 final class ResultTimes {
-  /** Returned for a namespace whose age is unknown. */
-  static final long UNKNOWN = -1;
-
   private static final int MAX_REPORTS = 8;
 
+  private final Supplier<ClusterImage> map;
+  private final boolean anonymous;
   private final LongSupplier millis;
 
   /** The newest first. */
   private volatile List<Report> reports = List.of();
 
-  private record Report(Map<Integer, Long> asOfMs, long arrivedNanos) {}
+  private volatile Derived derived = new Derived(ClusterImage.empty(), new BitSet());
 
-  ResultTimes(LongSupplier millis) {
+  /** The state of one namespace; its time is 0 if it is unknown. */
+  private record Result(long asOfMs, ResultCondition condition) {
+    static final Result UNKNOWN = new Result(0, ResultConditions.NONE);
+  }
+
+  private record Report(Map<Integer, Result> results, long arrivedNanos, long arrivedMs) {
+    Result of(int namespaceId) {
+      return results.getOrDefault(namespaceId, Result.UNKNOWN);
+    }
+  }
+
+  /** The namespaces that definitions serve in a map, and those in the newest report. */
+  private record Derived(ClusterImage image, BitSet ids) {}
+
+  /**
+   * Creates an instance without a report.
+   *
+   * @param anonymous whether reasons must name nothing, because a reader may lack the permission to
+   *     describe definitions
+   */
+  ResultTimes(Supplier<ClusterImage> map, boolean anonymous, LongSupplier millis) {
+    this.map = map;
+    this.anonymous = anonymous;
     this.millis = millis;
   }
 
-  /** Takes the times by namespace id, which have arrived at a moment of the replicas' clock. */
-  synchronized void accept(Map<Integer, Long> asOfMs, long nowNanos) {
-    var newest = new Report(Map.copyOf(asOfMs), nowNanos);
+  /** Takes the leader's response, which has arrived at a moment of the replicas' clock. */
+  synchronized void accept(HeartbeatResponse response, long nowNanos) {
+    Map<Integer, Result> last = reports.isEmpty() ? Map.of() : reports.getFirst().results;
+    Set<Integer> ids = new HashSet<>(last.keySet());
+    ids.removeIf(id -> !map.get().isInUse(id));
+    ids.addAll(response.getResultsAsOfMsMap().keySet());
+    ids.addAll(response.getResultConditionsMap().keySet());
+    Map<Integer, Result> results = new HashMap<>();
+    ids.forEach(id -> results.put(id, next(last.getOrDefault(id, Result.UNKNOWN), id, response)));
+    var newest = new Report(results, nowNanos, millis.getAsLong());
     reports = Stream.concat(Stream.of(newest), reports.stream()).limit(MAX_REPORTS).toList();
+    findDerived();
+  }
+
+  /** A new leader has no time and no hold until a replayer has reported them. */
+  private Result next(Result last, int id, HeartbeatResponse response) {
+    ResultCondition reported = response.getResultConditionsOrDefault(id, ResultConditions.NONE);
+    ResultCondition condition = anonymous ? ResultConditions.anonymous(reported) : reported;
+    long asOfMs = response.getResultsAsOfMsOrDefault(id, 0);
+    return asOfMs > 0
+        ? new Result(asOfMs, condition)
+        : new Result(last.asOfMs, FreshnessReports.retain(last.condition, condition));
+  }
+
+  private synchronized Derived findDerived() {
+    var found = new Derived(map.get(), new BitSet());
+    found.image.namespaces().stream()
+        .filter(entry -> !entry.getServedAs().isEmpty())
+        .forEach(entry -> found.ids.set(entry.getRules().getNamespaceId()));
+    reports.stream().limit(1).forEach(newest -> newest.results.keySet().forEach(found.ids::set));
+    derived = found;
+    return found;
+  }
+
+  /** Whether a namespace holds results. Reads of other namespaces call nothing else. */
+  boolean isDerived(int namespaceId) {
+    Derived known = derived;
+    return namespaceId >= 0
+        && (known.image == map.get() ? known : findDerived()).ids.get(namespaceId);
+  }
+
+  /** The condition for which a namespace must not be read; otherwise empty. */
+  Optional<ResultCondition> refusal(int namespaceId) {
+    List<Report> known = reports;
+    return known.isEmpty() || !isDerived(namespaceId)
+        ? Optional.empty()
+        : Optional.of(known.getFirst().of(namespaceId).condition)
+            .filter(one -> one.getCode() == Code.HIDDEN_VALUES);
   }
 
   /**
-   * The age of a namespace's results in milliseconds, or {@link #UNKNOWN}.
+   * Adds the age and the condition to a read of a namespace that {@link #isDerived}.
    *
    * @param freshNanos the replica has every write that was acknowledged before this moment
+   * @param values the values in the response
    */
-  long ageMs(int namespaceId, long freshNanos) {
-    for (Report report : reports) {
-      if (freshNanos - report.arrivedNanos >= 0) {
-        Long asOfMs = report.asOfMs.isEmpty() ? null : report.asOfMs.get(namespaceId);
-        return asOfMs == null ? UNKNOWN : Math.max(0, millis.getAsLong() - asOfMs);
-      }
+  void mark(ReadContext.Builder read, int namespaceId, long freshNanos, Stream<ByteString> values) {
+    List<Report> known = reports;
+    ResultCondition condition =
+        known.isEmpty() ? ResultConditions.NONE : known.getFirst().of(namespaceId).condition;
+    // A hold applies at once, and ends for a replica when it has caught up.
+    Report applied = null;
+    for (int i = 0; applied == null && i < known.size(); i++) {
+      condition = ResultConditions.worse(condition, known.get(i).of(namespaceId).condition);
+      applied = freshNanos - known.get(i).arrivedNanos >= 0 ? known.get(i) : null;
     }
-    return UNKNOWN;
+    long nowMs = millis.getAsLong();
+    long asOfMs = applied == null ? 0 : applied.of(namespaceId).asOfMs;
+    if (asOfMs > 0) {
+      read.setResultAgeMs(Math.max(0, nowMs - asOfMs));
+      condition = ResultConditions.atAge(condition, read.getResultAgeMs());
+    } else if (applied == null
+        || nowMs - applied.arrivedMs > ResultConditions.MAX_USUAL_AGE_MILLIS) {
+      condition = ResultConditions.worse(condition, ResultConditions.UNEXPLAINED);
+    }
+    if (values.anyMatch(ErrorValue::occursIn)) {
+      condition = ResultConditions.worse(condition, ResultConditions.INCOMPLETE);
+    }
+    if (ResultConditions.isSet(condition)) {
+      read.setResultCondition(condition);
+    }
   }
 }

@@ -1,5 +1,6 @@
 package io.byssus.server;
 
+import com.google.protobuf.ByteString;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.internal.v1.ShardScanRequest;
@@ -17,6 +18,7 @@ import io.grpc.Context;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 
 /** The scans of one shard that a multi-scan makes, each up to its limit or the answer's. */
 record ScansOfShard(int namespaceId, ShardScans asked)
@@ -84,5 +86,10 @@ record ScansOfShard(int namespaceId, ShardScans asked)
     ShardScanResults.Builder whole = ShardScanResults.newBuilder().addAllResults(results);
     context.ifPresent(whole::setContext);
     return whole.build();
+  }
+
+  @Override
+  public Stream<ByteString> values(ShardScanResult result) {
+    return result.getPiece().getRecordsList().stream().map(ScanRecord::getValue);
   }
 }

@@ -11,6 +11,7 @@ import io.byssus.runtime.ClockWatch;
 import io.byssus.runtime.DataDirectory;
 import io.byssus.runtime.DiskMeter;
 import io.byssus.runtime.PaidCalls;
+import io.byssus.runtime.SecurityMode;
 import io.byssus.runtime.TrafficMeters;
 import io.byssus.runtime.membership.NodeLease;
 import io.byssus.runtime.node.NodeRuntime;
@@ -149,7 +150,16 @@ final class ServerAssembly implements NodeRuntime.Assembly {
                 new SplittableRandom())
             .start());
     ReadWaits waits = node.closeAtStop("read waits", new ReadWaits(READER_THREADS));
-    ReadViews views = new ReadViews(waits, barriers);
+    var results =
+        new ResultTimes(
+            map::current,
+            config
+                .process()
+                .security()
+                .filter(one -> one.mode() == SecurityMode.ENFORCE)
+                .isPresent(),
+            Clock.systemUTC()::millis);
+    ReadViews views = new ReadViews(waits, barriers, results);
     QuotaGate quotas =
         new QuotaGate(
             map::current,
@@ -159,7 +169,7 @@ final class ServerAssembly implements NodeRuntime.Assembly {
             () -> ThreadLocalRandom.current().nextLong(),
             GetStreams.MOST_WAITING);
     quotas.requests().enable(config.process().countRequests());
-    NamespaceGate namespaces = new NamespaceGate(map::current, quotas, waits);
+    NamespaceGate namespaces = new NamespaceGate(map::current, quotas, waits, results);
     node.closeAtStop("namespaces", map.listen(image -> namespaces.mapChanged()));
     EventLoops loops = node.closeAtStop("event loops", new EventLoops("server-io", EVENT_LOOPS));
     GetStreams gets = new GetStreams(waits, metrics);
@@ -220,7 +230,7 @@ final class ServerAssembly implements NodeRuntime.Assembly {
             },
             answer -> {
               quotas.answered(answer);
-              views.results().accept(answer.getResultsAsOfMsMap(), System.nanoTime());
+              views.results().accept(answer, System.nanoTime());
               snapshots.answered(answer);
               digests.answered(answer);
               restores.answered(answer);

@@ -10,6 +10,7 @@ import io.byssus.storage.ShardScan;
 import io.byssus.storage.SortKeyRange;
 import io.byssus.storage.StoredRecord;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The records of one partition key, in either direction. */
 final class SortKeyWalk implements RecordWalk<ShardScanResponse> {
@@ -78,5 +79,10 @@ final class SortKeyWalk implements RecordWalk<ShardScanResponse> {
   @Override
   public long limit() {
     return request.getLimit();
+  }
+
+  @Override
+  public Stream<ByteString> values() {
+    return piece.getRecordsList().stream().map(ScanRecord::getValue);
   }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.byssus.clustermap.ClusterImage;
 import io.byssus.proto.internal.v1.ShardScanNamespaceRequest;
 import io.byssus.proto.internal.v1.ShardScanNamespaceResponse;
 import io.byssus.proto.internal.v1.ShardScanRequest;
@@ -50,7 +51,7 @@ class ExpiredStretchTest {
     applied = new AppliedReplica(directory, this::look);
     waits = new ReadWaits(1);
     barriers = new Barriers(new MarkAppender(() -> applied.wal, new SimpleMeterRegistry()));
-    views = new ReadViews(waits, barriers);
+    views = new ReadViews(waits, barriers, new ResultTimes(ClusterImage::empty, false, () -> 0));
     applied.put("p", "a", 1);
     for (int from = 0; from < STRETCH; from += BATCH) {
       applied.putExpiring("p", i -> String.format("m%06d", i), from, from + BATCH);

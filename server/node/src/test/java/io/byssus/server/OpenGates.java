@@ -15,6 +15,7 @@ final class OpenGates {
         map,
         new QuotaGate(
             map, NodeRole.SERVER, waits.timer(), System::nanoTime, new SplittableRandom(1), 4_096),
-        waits);
+        waits,
+        new ResultTimes(map, false, () -> 0));
   }
 }

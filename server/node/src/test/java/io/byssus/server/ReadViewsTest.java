@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.byssus.clustermap.ClusterImage;
 import io.byssus.fakes.PlantedFault;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
@@ -68,7 +69,7 @@ class ReadViewsTest {
   }
 
   private ReadViews views() {
-    return new ReadViews(waits, barriers);
+    return new ReadViews(waits, barriers, new ResultTimes(ClusterImage::empty, false, () -> 0));
   }
 
   private long nanoTime() {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.byssus.clustermap.ClusterImage;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.GrpcErrors;
 import io.byssus.proto.internal.v1.ShardScanNamespaceRequest;
@@ -50,7 +51,7 @@ class RecordStreamTest {
     applied = new AppliedReplica(directory, () -> nanos);
     waits = new ReadWaits(1);
     barriers = new Barriers(new MarkAppender(() -> applied.wal, new SimpleMeterRegistry()));
-    views = new ReadViews(waits, barriers);
+    views = new ReadViews(waits, barriers, new ResultTimes(ClusterImage::empty, false, () -> 0));
   }
 
   @AfterEach

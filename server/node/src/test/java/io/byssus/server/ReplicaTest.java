@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.byssus.clustermap.ClusterImage;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.Position;
 import io.byssus.proto.admin.v1.ReplicaState;
+import io.byssus.proto.internal.v1.HeartbeatResponse;
 import io.byssus.proto.internal.v1.ShardView;
 import io.byssus.proto.kv.v1.Consistency;
 import io.byssus.proto.log.v1.IncarnationStart;
@@ -26,12 +28,12 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -254,21 +256,23 @@ class ReplicaTest {
     openShard();
     replica.logEnd(0, nanos.get());
     pass(Duration.ofSeconds(5));
-    var results = new ResultTimes(() -> 20_000);
-    results.accept(Map.of(7, 12_000L), nanos.get() - Duration.ofSeconds(6).toNanos());
-    results.accept(Map.of(7, 19_000L, 8, 19_000L), nanos.get());
+    var results = new ResultTimes(ClusterImage::empty, false, () -> 20_000);
+    var times = HeartbeatResponse.newBuilder().putResultsAsOfMs(7, 12_000);
+    results.accept(times.build(), nanos.get() - Duration.ofSeconds(6).toNanos());
+    results.accept(
+        times.putResultsAsOfMs(7, 19_000).putResultsAsOfMs(8, 19_000).build(), nanos.get());
     ReadableReplica.Held held = new ReadableReplica(replica, OptionalLong.empty(), results).held();
     // The replica catches up while it is being read.
     applyStart();
     replica.logEnd(1, nanos.get());
     assertEquals(0, replica.ageMillis());
-    assertEquals(5_000, held.context(7).getAgeMs());
+    assertEquals(5_000, held.context(7, Stream::empty).getAgeMs());
     // It may have lacked the writes that the second report covers.
-    assertEquals(8_000, held.context(7).getResultAgeMs());
-    assertFalse(held.context(8).hasResultAgeMs());
+    assertEquals(8_000, held.context(7, Stream::empty).getResultAgeMs());
+    assertFalse(held.context(8, Stream::empty).hasResultAgeMs());
     var caughtUp = new ReadableReplica(replica, OptionalLong.empty(), results).held();
-    assertEquals(1_000, caughtUp.context(7).getResultAgeMs());
-    assertFalse(caughtUp.context(9).hasResultAgeMs());
+    assertEquals(1_000, caughtUp.context(7, Stream::empty).getResultAgeMs());
+    assertFalse(caughtUp.context(9, Stream::empty).hasResultAgeMs());
   }
 
   @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.byssus.clustermap.ClusterImage;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.internal.v1.ShardScanRequest;
 import io.byssus.proto.internal.v1.ShardScanResponse;
@@ -43,7 +44,7 @@ class ScansOfShardTest {
     applied = new AppliedReplica(directory, System::nanoTime);
     waits = new ReadWaits(1);
     barriers = new Barriers(new MarkAppender(() -> applied.wal, new SimpleMeterRegistry()));
-    views = new ReadViews(waits, barriers);
+    views = new ReadViews(waits, barriers, new ResultTimes(ClusterImage::empty, false, () -> 0));
   }
 
   @AfterEach

@@ -145,7 +145,8 @@ final class ServedShard implements AutoCloseable {
                     () -> map,
                     host,
                     namespaces,
-                    new ReadViews(waits, barriers),
+                    new ReadViews(
+                        waits, barriers, new ResultTimes(ClusterImage::empty, false, () -> 0)),
                     gets,
                     loops::here,
                     feed,

@@ -41,6 +41,9 @@ public final class DefinitionHealth {
   /** Notes with this state are named first, because they report a loss. */
   private static final String GAP = "has a gap";
 
+  /** These are named last, because one cause can hold many definitions. */
+  private static final String HELD = "has been held for more than a minute";
+
   private DefinitionHealth() {}
 
   /** Why no replayer runs a definition; empty if it is not stopped. */
@@ -74,7 +77,9 @@ public final class DefinitionHealth {
       List<Problem> named =
           found.stream()
               .filter(each -> !each.of().getName().isEmpty())
-              .sorted(Comparator.comparing(each -> !each.text().startsWith(GAP)))
+              .sorted(
+                  Comparator.comparing((Problem each) -> !each.text().startsWith(GAP))
+                      .thenComparing(each -> each.text().startsWith(HELD)))
               .limit(MAX_NAMED)
               .toList();
       for (Problem problem : named) {
@@ -128,6 +133,7 @@ public final class DefinitionHealth {
         boolean urgent =
             kind == GenerationProblemKind.ALERTING
                 || kind == GenerationProblemKind.FAILING
+                || kind == GenerationProblemKind.HELD
                 || kind == GenerationProblemKind.WITHHOLDING;
         boolean removing = generation.getState() == GenerationState.REMOVING;
         // Its predecessor is frozen, and no other finding reports that.
@@ -140,6 +146,7 @@ public final class DefinitionHealth {
               case LAGGING -> "is lagging";
               case AWAITING_TAKE_OVER -> "waits for a take-over";
               case SKIPPED_CHANGES -> GAP;
+              case HELD -> HELD;
               default -> "has an error";
             };
         String which = removing ? "deleted" : "new";

@@ -4,6 +4,7 @@ import io.byssus.clustermap.replicas.Replica;
 import io.byssus.clustermap.replicas.ReplicaSearch;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
+import io.byssus.proto.kv.v1.ReadContext;
 import io.grpc.CallOptions;
 import io.grpc.Context;
 import io.grpc.stub.ClientCallStreamObserver;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
 
 /**
@@ -41,6 +43,7 @@ public final class ScanRelay<A> {
 
   private ScanPlan<?, ?, A> plan;
   private Toll toll = Toll.NONE;
+  private Function<ReadContext, Optional<ByssusException>> refusal = read -> Optional.empty();
   private boolean ended;
   private Optional<Source<?, ?>> source = Optional.empty();
 
@@ -70,6 +73,13 @@ public final class ScanRelay<A> {
     this.parts = parts;
     this.reader = reader;
     this.deadline = deadline;
+  }
+
+  /** Fails the scan at the first chunk for whose context a function returns an error. */
+  public synchronized ScanRelay<A> refusing(
+      Function<ReadContext, Optional<ByssusException>> check) {
+    refusal = check;
+    return this;
   }
 
   /** Starts to read, unless the scan has ended already. */
@@ -157,6 +167,11 @@ public final class ScanRelay<A> {
     Optional<ByssusException> objection = plan.level().objection(from.remaining.context(piece));
     if (objection.isPresent()) {
       sourceFailed(from, objection.get());
+      return;
+    }
+    Optional<ByssusException> refused = refusal.apply(from.remaining.context(piece));
+    if (refused.isPresent()) {
+      fail(refused.get());
       return;
     }
     ScanPlan<Q, P, A> after = from.remaining.after(piece);

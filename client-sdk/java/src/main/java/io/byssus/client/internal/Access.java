@@ -8,6 +8,7 @@ import io.byssus.client.MultiGetResult.KeyResult;
 import io.byssus.client.MultiScanResult.ScanResult;
 import io.byssus.client.PageToken;
 import io.byssus.client.RecordVersion;
+import io.byssus.client.ResultReport;
 import io.byssus.client.Scan;
 import io.byssus.client.ScanPage;
 import io.byssus.client.Session;
@@ -101,4 +102,7 @@ public abstract class Access {
   public abstract ByssusClientException indeterminate(String message, Throwable cause);
 
   public abstract ByssusClientException interrupted(String message, Throwable cause);
+
+  /** Adds a read to a report. */
+  public abstract void add(ResultReport report, ReadContext read);
 }

@@ -6,12 +6,17 @@ import io.byssus.client.Acknowledgement;
 import io.byssus.client.Consistency;
 import io.byssus.client.Criticality;
 import io.byssus.client.ReadOptions;
+import io.byssus.client.ResultReport;
 import io.byssus.client.Session;
 import io.byssus.client.WriteOptions;
 import io.byssus.client.calls.CallTag;
 import io.byssus.client.calls.Durations;
 import io.byssus.model.CallHeaders;
+import io.byssus.proto.kv.v1.ReadContext;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -24,6 +29,7 @@ import java.util.function.Supplier;
  * @param criticality how critical calls are
  * @param session the client's own
  * @param requestIds asked once per call
+ * @param conditions receives the contexts of reads that have no report
  */
 public record CallDefaults(
     Duration readDeadline,
@@ -32,7 +38,8 @@ public record CallDefaults(
     Acknowledgement acknowledgement,
     Criticality criticality,
     Session session,
-    Supplier<String> requestIds) {
+    Supplier<String> requestIds,
+    Consumer<ReadContext> conditions) {
   /** The terms of a write that begins now. */
   public WriteTerms write(WriteOptions options, long now) {
     return new WriteTerms(
@@ -53,7 +60,19 @@ public record CallDefaults(
         access().positions(options.session().orElse(session)),
         new CallTag(requestId(), toProto(options.criticality().orElse(criticality))),
         now + readNanos(options),
-        options.namespaceId());
+        options.namespaceId(),
+        results(options));
+  }
+
+  /** What a read does with the age and the condition of a result. */
+  public ResultTerms results(ReadOptions options) {
+    Optional<ResultReport> report = options.resultReport();
+    return new ResultTerms(
+        options
+            .maxResultAge()
+            .map(age -> Math.max(1, TimeUnit.NANOSECONDS.toMillis(Durations.nanos(age))))
+            .orElse(0L),
+        report.isEmpty() ? conditions : read -> access().add(report.get(), read));
   }
 
   public long readNanos(ReadOptions options) {

@@ -12,13 +12,15 @@ import io.byssus.client.calls.Calls;
  * @param tag what every attempt carries
  * @param deadline on the clock of {@link Calls}
  * @param namespaceId the only namespace that may be read; 0: any
+ * @param results what it does with the age and the condition of a result
  */
 public record ReadTerms(
     Consistency consistency,
     SessionPositions session,
     CallTag tag,
     long deadline,
-    int namespaceId) {
+    int namespaceId,
+    ResultTerms results) {
   /** Whether there is anything that the read must have seen. */
   public boolean needsToken() {
     return (consistency.equals(Consistency.SESSION) || consistency.equals(Consistency.OF_NAMESPACE))
@@ -35,6 +37,6 @@ public record ReadTerms(
   }
 
   public ReadTerms withDeadline(long newDeadline) {
-    return new ReadTerms(consistency, session, tag, newDeadline, namespaceId);
+    return new ReadTerms(consistency, session, tag, newDeadline, namespaceId, results);
   }
 }

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -89,8 +90,11 @@ public final class ReplayerWork implements LeaderTask {
 
   /** A generation's lasting problems, as of the last {@link #plan}. */
   List<GenerationProblem> problems(int generation) {
-    return Stream.concat(
-            problems.problems(generation).stream(), alerts.problem(generation).stream())
+    return Stream.of(
+            problems.problems(generation).stream(),
+            alerts.problem(generation).stream(),
+            freshness.problem(generation).stream())
+        .flatMap(Function.identity())
         .toList();
   }
 
@@ -139,7 +143,7 @@ public final class ReplayerWork implements LeaderTask {
     stops.update(
         state.definitions().all(), reports, Lineage.of(state.image()).fenced(), term.nanos());
     problems.update(state.definitions().all(), reports, term.nanos());
-    freshness.update(state.definitions().all(), state.image());
+    freshness.update(state.definitions().all(), state.image(), reports);
     alerts.update(state.definitions().all(), reports, term.nanos());
     List<ControlCommand> plan = new ArrayList<>(generations.plan(state, nowMs, reports));
     plan.addAll(

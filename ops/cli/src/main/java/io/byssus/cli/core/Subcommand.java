@@ -26,8 +26,21 @@ public abstract class Subcommand implements Callable<Integer> {
           command.streams = streams;
         }
       }
-      return new CommandLine.RunLast().execute(parsed);
+      int code = new CommandLine.RunLast().execute(parsed);
+      for (CommandSpec mixin :
+          parsed.asCommandLineList().getLast().getCommandSpec().mixins().values()) {
+        if (mixin.userObject() instanceof Epilogue epilogue) {
+          epilogue.print(streams);
+        }
+      }
+      return code;
     };
+  }
+
+  /** A mixin that prints after its command has returned. */
+  public interface Epilogue {
+    /** Prints to standard error. */
+    void print(Streams streams);
   }
 
   /** Returns an exception that prints the synopsis and this message, and exits with code 2. */

@@ -29,7 +29,8 @@ final class RecordMapping {
               "shard",
               "position",
               "age_ms",
-              "result_age_ms"));
+              "result_age_ms",
+              "result_condition"));
 
   private final Columns columns;
   private final Optional<ConflictRule> rule;

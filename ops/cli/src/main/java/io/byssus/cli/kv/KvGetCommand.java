@@ -49,7 +49,10 @@ final class KvGetCommand extends Subcommand {
         call.read(after, level, (namespace, reads) -> namespace.get(call.key(), atVersion(reads)));
     if (output.json()) {
       Output.print(
-          streams, record.map(RecordJson::record).orElseGet(() -> RecordJson.absent(call.key())));
+          streams,
+          record
+              .map(RecordJson::record)
+              .orElseGet(() -> after.marked(RecordJson.absent(call.key()))));
     } else if (record.isPresent()) {
       printValue(record.get());
     } else {

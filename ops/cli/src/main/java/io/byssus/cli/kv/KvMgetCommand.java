@@ -128,14 +128,17 @@ final class KvMgetCommand extends ClientCommand {
     return BytesText.show(record.value());
   }
 
-  private static ObjectNode json(KeyResult result) {
+  private ObjectNode json(KeyResult result) {
     Optional<ByssusClientException> failure = result.failure();
     if (failure.isPresent()) {
       ObjectNode object = RecordJson.key(result.key());
       object.set("error", Failures.json(failure.get().code().name(), failure.get().getMessage()));
       return object;
     }
-    return result.record().map(RecordJson::record).orElseGet(() -> RecordJson.absent(result.key()));
+    return result
+        .record()
+        .map(RecordJson::record)
+        .orElseGet(() -> after.marked(RecordJson.absent(result.key())));
   }
 
   /** A key that could not be read outweighs one that is absent. */

@@ -7,9 +7,12 @@ import io.byssus.client.IncrementResult;
 import io.byssus.client.Key;
 import io.byssus.client.PageToken;
 import io.byssus.client.RecordVersion;
+import io.byssus.client.ResultCondition;
 import io.byssus.client.StoredRecord;
 import io.byssus.client.WriteFailure;
 import io.byssus.client.WriteResult;
+import java.time.Duration;
+import java.util.Optional;
 
 /**
  * Records as JSON objects, bytes as {@link BytesJson} puts them. Versions are strings: JavaScript's
@@ -35,7 +38,19 @@ public final class RecordJson {
     object.put("shard", record.shard());
     object.put("position", record.position().toString());
     object.put("age_ms", record.age().toMillis());
-    record.resultAge().ifPresent(age -> object.put("result_age_ms", age.toMillis()));
+    return mark(object, record.resultAge(), record.resultCondition());
+  }
+
+  /** Adds the age and the condition of a definition's results to an object. */
+  static ObjectNode mark(
+      ObjectNode object, Optional<Duration> age, Optional<ResultCondition> condition) {
+    age.ifPresent(known -> object.put("result_age_ms", known.toMillis()));
+    condition.ifPresent(
+        known ->
+            object
+                .putObject("result_condition")
+                .put("code", known.code().name())
+                .put("reason", known.reason()));
     return object;
   }
 

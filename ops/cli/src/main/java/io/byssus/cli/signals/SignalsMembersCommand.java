@@ -98,11 +98,12 @@ final class SignalsMembersCommand extends ClientCommand {
         streams,
         shown,
         m ->
-            JsonNodeFactory.instance
-                .objectNode()
-                .put("user", m.user())
-                .put("since", m.since().toString())
-                .put("until", m.until().toString()),
+            after.marked(
+                JsonNodeFactory.instance
+                    .objectNode()
+                    .put("user", m.user())
+                    .put("since", m.since().toString())
+                    .put("until", m.until().toString())),
         table,
         "no current members");
     if (shown.size() < members.size()) {

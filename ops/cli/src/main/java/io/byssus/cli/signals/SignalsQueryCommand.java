@@ -105,7 +105,7 @@ final class SignalsQueryCommand extends ClientCommand {
       for (Signal signal : results.signals()) {
         count++;
         if (output.json()) {
-          Output.print(streams, json(results, signal));
+          Output.print(streams, after.marked(json(results, signal)));
         } else {
           table.row(
               results.name(),

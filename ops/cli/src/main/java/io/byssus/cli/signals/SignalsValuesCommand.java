@@ -69,6 +69,9 @@ final class SignalsValuesCommand extends ClientCommand {
     if (training.hasLabels() && after.commits().isPresent()) {
       throw usage("--after cannot be combined with --labels, which reads past values");
     }
+    if (training.hasLabels() && after.maxAge().isPresent()) {
+      throw usage("--max-age cannot be combined with --labels, which reads past values");
+    }
     try {
       training.prepare(names);
     } catch (IllegalArgumentException e) {
@@ -93,12 +96,13 @@ final class SignalsValuesCommand extends ClientCommand {
       if (output.json()) {
         Output.print(
             streams,
-            JsonNodeFactory.instance
-                .objectNode()
-                .put("name", one.name())
-                .put("key", one.key())
-                .put("stale", one.stale())
-                .putRawValue("values", new RawValue(one.values())));
+            after.marked(
+                JsonNodeFactory.instance
+                    .objectNode()
+                    .put("name", one.name())
+                    .put("key", one.key())
+                    .put("stale", one.stale())
+                    .putRawValue("values", new RawValue(one.values()))));
       } else if (results.size() == 1) {
         streams.out().println(one.values());
       } else {

@@ -120,7 +120,7 @@ final class ViewsFindCommand extends ClientCommand {
 
   @Override
   protected int run(ByssusClient client) {
-    IndexQuery query = query();
+    IndexQuery query = after.applied(query());
     Optional<After> commits = after.commits();
 
     long left = limit == 0 ? Long.MAX_VALUE : limit;
@@ -184,7 +184,8 @@ final class ViewsFindCommand extends ClientCommand {
 
   private void print(IndexPage.Document document) {
     if (output.json()) {
-      Output.print(streams, RecordJson.key(document.key()).put("value", document.json()));
+      Output.print(
+          streams, after.marked(RecordJson.key(document.key()).put("value", document.json())));
     } else {
       streams.out().println(KeyText.show(document.key()) + " " + document.json());
     }

@@ -66,7 +66,7 @@ final class ViewsGetCommand extends ClientCommand {
             result
                 .record()
                 .map(RecordJson::record)
-                .orElseGet(() -> RecordJson.absent(result.key())));
+                .orElseGet(() -> after.marked(RecordJson.absent(result.key()))));
       } else if (result.record().isPresent()) {
         streams.out().println(result.record().get().valueUtf8());
       } else {

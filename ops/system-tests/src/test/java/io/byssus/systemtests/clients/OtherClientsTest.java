@@ -2,6 +2,7 @@ package io.byssus.systemtests.clients;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -25,6 +26,7 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
@@ -47,6 +49,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class OtherClientsTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final String RESULT_AGE = "x-byssus-result-age-ms";
+  private static final String RESULT_CONDITION = "x-byssus-result-condition";
   private static final String NOTES = "/v1/namespaces/notes/records";
   private static final String SESSION = "x-byssus-session";
   private static final String KEY = "idempotency-key";
@@ -61,6 +64,11 @@ final class OtherClientsTest {
       --- {apiVersion: byssus/v1, kind: Signal, metadata: {name: idle}, spec: {topic: idle, partitions: 1}}
       --- {apiVersion: byssus/v1, kind: Aggregate, metadata: {name: counts},
         spec: {topic: taps, id: event.id, over: [1d], partitions: 1}}
+      --- {apiVersion: byssus/v1, kind: View, metadata: {name: stopped}, spec: {from: people, partitions: 1,
+        table: namespace.people, indexes: [{name: ages, by: city, orderBy: {age: number}}]}}
+      --- {apiVersion: byssus/v1, kind: Signal, metadata: {name: stopped-taps}, spec: {topic: taps, partitions: 1}}
+      --- {apiVersion: byssus/v1, kind: Aggregate, metadata: {name: stopped-counts},
+        spec: {topic: taps, over: [1d], partitions: 1}}
       """;
 
   @RegisterExtension static final Browser BROWSER = new Browser();
@@ -91,6 +99,9 @@ final class OtherClientsTest {
         .admin()
         .createNamespace(NamespaceSettings.of("versioned").withConflictRule(ConflictRule.VERSION));
     capture(client, "people", DEFINITIONS, "taps", "idle");
+    client.definitions().pause("View", "stopped");
+    client.definitions().pause("Signal", "stopped-taps");
+    client.definitions().pause("Aggregate", "stopped-counts");
     nginx = Nginx.start(folder, cluster.processes().httpUrl("dispatcher-1"));
     idle = events("/v1/changes/Signal/idle?start=latest");
   }
@@ -321,6 +332,9 @@ final class OtherClientsTest {
           .until(() -> header(send(200, "GET " + path, ""), RESULT_AGE).matches("\\d{1,4}"));
     }
     assertEquals("", header(send(200, "GET /v1/namespaces/people/records/web2", ""), RESULT_AGE));
+    String age = send(400, "GET /v1/namespaces/people/records/web2?maxResultAgeMs=9000", "").body();
+    assertTrue(age.contains("RESULT_TOO_OLD") && age.contains("age is unknown"), age);
+    assertEquals("", header(send(200, "GET /v1/views/cards/documents/web2", ""), RESULT_CONDITION));
     assertEquals("3.1.0", json("/v1/openapi.json").get("openapi").asText());
   }
 
@@ -330,6 +344,31 @@ final class OtherClientsTest {
   void anIdleStreamHasHeartbeats() {
     List<String> ids = idle.filter(line -> line.startsWith("id: ")).limit(3).toList();
     assertEquals(ids.get(1), ids.get(2));
+  }
+
+  @Test
+  void everyReadOfAPausedResultSaysSo() throws Exception {
+    Map<String, Integer> statuses =
+        Map.of(
+            "/v1/views/stopped/documents?partitionKey=absent", 404,
+            "/v1/views/stopped/indexes/ages?by=Oslo", 200,
+            "/v1/namespaces/stopped/partitions?partitionKey=absent", 200,
+            "/v1/signals?names=taps&names=stopped-taps&users=a", 200,
+            "/v1/aggregates?names=stopped-counts&keys=a", 200);
+    for (var read : statuses.entrySet()) {
+      String get = "GET " + read.getKey();
+      var paused =
+          Awaitility.await(get)
+              .atMost(TIMEOUT)
+              .until(
+                  () -> send(read.getValue(), get, ""),
+                  response -> header(response, RESULT_CONDITION).equals("PAUSED"));
+      assertTrue(header(paused, "x-byssus-result-reason").contains("run 'byssus resume "));
+      assertFalse(paused.body().contains("resultCondition"), paused.body());
+      String refusal = send(400, get + "&maxResultAgeMs=1", "").body();
+      assertTrue(refusal.contains("RESULT_TOO_OLD"), refusal);
+      assertTrue(send(400, get + "&maxResultAgeMs=0", "").body().contains("INVALID_REQUEST"));
+    }
   }
 
   @Test

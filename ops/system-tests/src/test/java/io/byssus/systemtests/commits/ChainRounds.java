@@ -8,13 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.sun.net.httpserver.HttpServer;
 import io.byssus.client.After;
 import io.byssus.client.ByssusClient;
-import io.byssus.client.DeadlineExceededException;
 import io.byssus.client.IndexQuery;
 import io.byssus.client.InvalidRequestException;
 import io.byssus.client.Key;
+import io.byssus.client.RefusedException;
 import io.byssus.client.SignalsClient;
 import io.byssus.client.StoredRecord;
 import io.byssus.client.signals.KeyValues;
+import io.byssus.model.ErrorCode;
 import io.byssus.systemtests.TestCluster;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -226,14 +227,9 @@ final class ChainRounds implements AutoCloseable {
             .after(NOW)
             .values(List.of(name + "-totals", name + "-totals"), List.of("0"));
     assertEquals(2, twice.stream().filter(one -> one.values().contains("-7")).count());
-    After brief = After.now().withTimeout(Duration.ofSeconds(2));
-    Awaitility.await()
-        .atMost(TIMEOUT)
-        .until(
-            () ->
-                assertThrows(DeadlineExceededException.class, () -> read("wallets", brief))
-                    .getMessage(),
-            message -> message.contains("Segment " + segment + " is paused"));
+    var held = assertThrows(RefusedException.class, () -> read("wallets", NOW));
+    assertEquals(ErrorCode.RESULT_HELD, held.code());
+    assertContains("PAUSED: Segment " + segment + " is paused", held.getMessage());
     client.definitions().resume("Segment", segment);
     check(4, NOW);
 

@@ -1,5 +1,6 @@
 package io.byssus.systemtests.graph;
 
+import static io.byssus.client.ResultCondition.Code.PAUSED;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -44,7 +45,8 @@ final class PausedDefinitionsTest {
       {apiVersion: byssus/v1, kind: Sink, metadata: {name: mirror}, spec: {from: pausing}}
       ---
       {apiVersion: byssus/v1, kind: View, metadata: {name: pages},
-        spec: {from: pausing, table: shop.counter, partitions: 1, document: {n: row.n}}}
+        spec: {from: pausing, table: shop.counter, partitions: 1, document: {n: row.n},
+        indexes: [{name: by-n, orderBy: {n: number}}]}}
       ---
       {apiVersion: byssus/v1, kind: Aggregate, metadata: {name: totals}, spec: {from: pausing,
         table: shop.counter, by: row.id, partitions: 1, values: [{name: n, compute: sum, of: row.n}]}}
@@ -59,6 +61,7 @@ final class PausedDefinitionsTest {
   private final Set<Integer> delivered = ConcurrentHashMap.newKeySet();
   private ByssusClient client;
   private EmbeddedMariaDb database;
+  private ReadConditions conditions;
   private int written;
 
   @Test
@@ -87,6 +90,7 @@ final class PausedDefinitionsTest {
         ByssusClient opened = cluster.client().build()) {
       database = started;
       client = opened;
+      conditions = new ReadConditions(client, cluster);
       database.execute(
           "CREATE DATABASE shop",
           "CREATE TABLE shop.counter (id INT PRIMARY KEY, n INT) SELECT 1 AS id, 0 AS n");
@@ -99,6 +103,7 @@ final class PausedDefinitionsTest {
                   client.definitions().list().stream().allMatch(one -> one.serving().isPresent())));
       write(2);
       await(() -> assertReadersHave(2));
+      conditions.awaitCurrent("pages", "totals", "mirror-counter");
       pauseReaders();
       pauseSource(cluster);
     } finally {
@@ -114,8 +119,11 @@ final class PausedDefinitionsTest {
     String health = client.status().health().findings().toString();
     assertTrue(health.contains("View pages has been paused since"), health);
     assertFalse(health.contains("RISK"), health);
+    conditions.assertCommandsReport(PAUSED, " is paused; run 'byssus resume ");
+    conditions.awaitCurrent("mirror-counter");
 
     READERS.forEach(name -> client.definitions().resume(name.get(0), name.get(1)));
+    conditions.awaitCommits("pages");
     await(() -> assertReadersHave(5));
   }
 
@@ -134,7 +142,12 @@ final class PausedDefinitionsTest {
     assertFalse(isLogRead());
     assertReadersHave(5);
 
+    conditions.await("mirror-counter", PAUSED);
+    conditions.assertWaitFails("totals", PAUSED, "ChangeSource pausing is paused");
+
     client.definitions().resume("ChangeSource", "pausing");
+    conditions.awaitCommits("totals");
+    conditions.awaitCurrent("pages", "totals", "mirror-counter");
     await(() -> assertReadersHave(8));
     assertEquals(Set.of("RUNNING"), states("ChangeSource", "pausing"));
   }

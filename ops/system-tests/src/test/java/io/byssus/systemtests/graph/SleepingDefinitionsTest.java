@@ -223,13 +223,13 @@ final class SleepingDefinitionsTest {
     Instant paused = Instant.now();
     freshness.awaitAfter(List.of("Session visits"), paused.plusSeconds(3));
     for (String reader : SLEEPERS.subList(0, SLEEPERS.indexOf("Session visits"))) {
-      freshness.awaitHeld(reader, paused, "ChangeSource shop is behind, because it is paused");
+      freshness.awaitHeld(reader, paused, "ChangeSource shop is paused");
     }
     assertTrue(
         freshness
             .describe("View members")
             .matches(
-                "(?s).*freshness: up to date as of .* s ago\\)\\n  ChangeSource shop is behind.*"));
+                "(?s).*freshness: up to date as of .* s ago\\)\\n  ChangeSource shop is paused.*"));
     freshness.assertReadsAreOlderThan(paused, "pages", "totals");
     client.definitions().resume("ChangeSource", "shop");
     freshness.awaitAfter(SLEEPERS, Instant.now());

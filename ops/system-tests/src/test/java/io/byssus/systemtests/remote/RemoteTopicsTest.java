@@ -231,7 +231,7 @@ final class RemoteTopicsTest {
     send("shop", 0, "open", 1);
     Instant sessionEnd = Instant.now().plusSeconds(20);
     client.definitions().pause(SOURCE, "shop");
-    awaitStatus("Session", "visits", "KafkaSource shop is behind, because it is paused");
+    awaitStatus("Session", "visits", "KafkaSource shop is paused");
     Topics.get(
         other.topics().admin().createPartitions(Map.of("shop", NewPartitions.increaseTo(3))).all(),
         "add partitions");
@@ -268,7 +268,7 @@ final class RemoteTopicsTest {
     copy("cut", other.address(), LOGIN);
     awaitCount("cut", "ada", 3);
     client.definitions().pause(SOURCE, "cut");
-    awaitStatus("Signal", "cut", "KafkaSource cut is behind, because it is paused");
+    awaitStatus("Signal", "cut", "KafkaSource cut is paused");
 
     other.loseRecords(new TopicPartition("cut", 0));
     send("cut", 0, "bob", 5);
@@ -338,7 +338,7 @@ final class RemoteTopicsTest {
     assertEquals(3, values("gaps", "ada").size());
 
     client.definitions().pause(SOURCE, "gaps");
-    awaitStatus("Signal", "gaps", "KafkaSource gaps is behind, because it is paused");
+    awaitStatus("Signal", "gaps", "KafkaSource gaps is paused");
     send("whole", 0, "ada", 3);
     apply("Signal", "gaps", settings + "gaps/whole");
     awaitStatus("Signal", "gaps", "does not copy topic whole");

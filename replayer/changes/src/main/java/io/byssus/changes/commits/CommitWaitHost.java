@@ -12,6 +12,8 @@ import io.byssus.runtime.access.Caller;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.flow.FlowContext;
+import io.byssus.tables.flow.HeldException;
+import io.byssus.tables.flow.StopCheck;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import java.time.Duration;
@@ -39,15 +41,14 @@ public final class CommitWaitHost implements AutoCloseable {
   private static final int MAX_LOOPS = 256;
   private static final long DEFAULT_TIMEOUT_MILLIS = 10_000;
 
-  /** Leaves time to look up the obstacle, and for the error to reach the caller. */
-  private static final long MARGIN_MILLIS = WaitErrors.LOOKUP_TIMEOUT_MILLIS + 200;
+  /** Leaves time for the error to reach the caller. */
+  private static final long MARGIN_MILLIS = 300;
 
   private static final Duration KAFKA_TIMEOUT = Duration.ofSeconds(8);
 
   private final DispatcherContext context;
   private final AtomicInteger callers = new AtomicInteger();
   private final ExecutorService threads = Threads.perTask("commit-waits");
-  private final WaitErrors errors;
 
   // Guarded by this. The Kafka clients are created on first use.
   private final Map<Target, WaitLoop> loops = new HashMap<>();
@@ -59,14 +60,13 @@ public final class CommitWaitHost implements AutoCloseable {
   /** Creates the host of a dispatcher. */
   public CommitWaitHost(DispatcherContext context) {
     this.context = context;
-    this.errors = new WaitErrors(context.controlPlane(), threads);
   }
 
   /** Starts a wait, which ends with the current gRPC call. */
   public CompletableFuture<AwaitCommitResponse> await(AwaitCommitRequest request) {
     Caller caller = Caller.current();
     String name = request.getNamespace();
-    Commits commits = Commits.of(request, WaitErrors.visible(caller, name));
+    Commits commits = Commits.of(request, HeldException.visible(caller, name));
     NamespaceEntry namespace = namespace(name);
     var response =
         AwaitCommitResponse.newBuilder()
@@ -80,11 +80,10 @@ public final class CommitWaitHost implements AutoCloseable {
         .orTimeout(timeoutMillis(), TimeUnit.MILLISECONDS)
         .exceptionallyCompose(
             failure ->
-                failure instanceof TimeoutException || failure instanceof CancellationException
-                    ? errors
-                        .timedOut(caller, name, loop.obstacle(commits, start))
-                        .thenCompose(CompletableFuture::failedFuture)
-                    : CompletableFuture.failedFuture(WaitErrors.failed(caller, name, failure)))
+                CompletableFuture.failedFuture(
+                    failure instanceof TimeoutException || failure instanceof CancellationException
+                        ? WaitErrors.timedOut(caller, name, loop.obstacle(commits, start))
+                        : WaitErrors.failed(caller, name, failure)))
         .thenApply(done -> response);
   }
 
@@ -155,7 +154,10 @@ public final class CommitWaitHost implements AutoCloseable {
         new WaitLoop(
             () ->
                 new WaitRounds(
-                    WaitPlan.of(namespace, target.sources, context, flows), flows, producer));
+                    WaitPlan.of(namespace, target.sources, context, flows),
+                    flows,
+                    producer,
+                    () -> new StopCheck(context.controlPlane(), threads, false)));
     threads.execute(
         () -> {
           do {

@@ -24,17 +24,13 @@ record Obstacle(Optional<DefinitionName> holder, String text) {
   /**
    * The text for one caller.
    *
-   * @param paused whether the holder is paused
    * @param visible whether the caller may describe a definition
    */
-  String describe(boolean paused, Predicate<DefinitionName> visible) {
+  String describe(Predicate<DefinitionName> visible) {
     if (holder.isPresent() && !visible.test(holder.get())) {
-      return "a definition of the kind %s is %s; its name needs the permission 'describe' on it"
-          .formatted(holder.get().kind(), paused ? "paused" : "behind");
+      return "a definition of the kind %s is behind; its name needs the permission 'describe' on it"
+          .formatted(holder.get().kind());
     }
-    return holder
-        .filter(any -> paused)
-        .map("%s is paused; run 'byssus resume %1$s'"::formatted)
-        .orElse(text);
+    return text;
   }
 }

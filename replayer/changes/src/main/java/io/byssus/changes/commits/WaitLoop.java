@@ -3,6 +3,7 @@ package io.byssus.changes.commits;
 import io.byssus.clustermap.Backoff;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
+import io.byssus.tables.flow.HeldException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,6 +98,10 @@ final class WaitLoop {
       }
     } catch (InterruptedException | InterruptException e) {
       fail(new ByssusException(ErrorCode.SHUTTING_DOWN, "this dispatcher is stopping", e));
+    } catch (HeldException e) {
+      // The hold may have ended before the other callers arrived, so they get a new round.
+      waiting.forEach(caller -> caller.result.completeExceptionally(e));
+      waiting.clear();
     } catch (KafkaException e) {
       fail(
           new ByssusException(

@@ -4,8 +4,11 @@ import io.byssus.definitions.DefinitionName;
 import io.byssus.runtime.Await;
 import io.byssus.runtime.PollInterval;
 import io.byssus.tables.ProbeSender;
+import io.byssus.tables.TableGeneration;
 import io.byssus.tables.flow.FlowBarrier;
 import io.byssus.tables.flow.FlowContext;
+import io.byssus.tables.flow.HeldException;
+import io.byssus.tables.flow.StopCheck;
 import io.byssus.tables.flow.TableFlow;
 import io.byssus.tables.flow.TableFlow.Root;
 import java.time.Clock;
@@ -15,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.producer.Producer;
 
 /** Follows the present state of some databases into a namespace. For one thread. */
@@ -26,9 +30,15 @@ final class WaitRounds implements AutoCloseable {
   private final TableFlow flow;
   private final FlowBarrier barrier;
   private final ProbeSender probes;
+  private final Supplier<StopCheck> stops;
 
   /** Shares the context's topics and {@code producer} with other instances. */
-  WaitRounds(TableFlow flow, FlowContext context, Producer<byte[], byte[]> producer) {
+  WaitRounds(
+      TableFlow flow,
+      FlowContext context,
+      Producer<byte[], byte[]> producer,
+      Supplier<StopCheck> stops) {
+    this.stops = stops;
     this.flow = flow;
     barrier = new FlowBarrier(context, Clock.systemUTC(), flow.stages());
     probes =
@@ -45,6 +55,7 @@ final class WaitRounds implements AutoCloseable {
    * @param continues receives the current obstacle, and returns whether a caller is still waiting
    * @return the positions that are included, by source; empty if no caller is waiting, after which
    *     this instance must be closed
+   * @throws HeldException if a hold needs an operator, after which this instance must be closed
    */
   Optional<Map<String, List<String>>> run(Predicate<Obstacle> continues)
       throws InterruptedException {
@@ -57,6 +68,7 @@ final class WaitRounds implements AutoCloseable {
    * include the position of the first.
    */
   private Optional<Map<String, List<String>>> probe(Predicate<Obstacle> continues) {
+    StopCheck stop = stops.get();
     Map<String, Root> first = new HashMap<>();
     flow.roots().forEach(root -> first.putIfAbsent(root.topics().source(), root));
     first.values().forEach(this::start);
@@ -66,6 +78,8 @@ final class WaitRounds implements AutoCloseable {
         start(root);
       }
       while (probes.heldBy(root.topics()).isPresent()) {
+        flow.roots().forEach(any -> any.checkHold(probes));
+        stop.check(root.generation());
         String reason = probes.heldBy(root.topics()).orElseThrow();
         if (!continues.test(Obstacle.of(root.generation().definition(), reason))) {
           return Optional.empty();
@@ -85,8 +99,11 @@ final class WaitRounds implements AutoCloseable {
       return false;
     }
     var interval = new PollInterval(MAX_PAUSE);
+    StopCheck stop = stops.get();
     while (!barrier.step()) {
-      DefinitionName holder = flow.owner(barrier.group()).definition();
+      TableGeneration owner = flow.owner(barrier.group());
+      stop.check(owner);
+      DefinitionName holder = owner.definition();
       if (!continues.test(Obstacle.of(holder, barrier.obstacle(holder)))) {
         return false;
       }

@@ -79,13 +79,8 @@ class CommitsTest {
 
     var salaries = new DefinitionName("Aggregate", "salaries");
     var obstacle = Obstacle.of(salaries, "Aggregate salaries is behind");
-    assertEquals("Aggregate salaries is behind", obstacle.describe(false, any -> true));
-    assertTrue(obstacle.describe(true, any -> true).contains("'byssus resume Aggregate salaries'"));
-    for (boolean paused : List.of(true, false)) {
-      String text = obstacle.describe(paused, any -> false);
-      assertFalse(text.contains("salaries"), text);
-      assertEquals(paused, text.contains("is paused"), text);
-    }
+    assertEquals("Aggregate salaries is behind", obstacle.describe(any -> true));
+    assertFalse(obstacle.describe(any -> false).contains("salaries"));
 
     var crm = new DefinitionName("ChangeSource", "crm");
     var unknown =

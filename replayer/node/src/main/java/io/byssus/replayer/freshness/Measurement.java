@@ -1,9 +1,13 @@
 package io.byssus.replayer.freshness;
 
+import com.google.common.collect.Maps;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.MeasuredFlow;
+import io.byssus.model.ResultConditions;
 import io.byssus.proto.definitions.v1.InputFreshness;
 import io.byssus.proto.internal.v1.FreshnessReport;
+import io.byssus.proto.kv.v1.ResultCondition;
+import io.byssus.proto.kv.v1.ResultCondition.Code;
 import io.byssus.runtime.FreshnessReports;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -48,6 +52,9 @@ final class Measurement {
   /** Null until it is resolved, and when it is outdated. */
   private MeasuredFlow flow;
 
+  /** The flow that was resolved last, so that a hold lasts while the next one is resolved. */
+  private Optional<MeasuredFlow> lastFlow = Optional.empty();
+
   /** The digests of the inputs' tables before the flow was resolved. */
   private List<Integer> flowDigests = List.of();
 
@@ -60,7 +67,7 @@ final class Measurement {
   private Map<TopicPartition, Long> roundEnds;
   private Map<TopicPartition, Long> passedEnds;
   private List<FreshnessReport> roundReports = List.of();
-  private Times measured = new Times(Map.of(), 0);
+  private Times measured = new Times(Map.of(), 0, MirrorTimes.UNKNOWN);
   private long startedMs;
   private long workAtMs;
   private long failingSinceMs;
@@ -70,12 +77,12 @@ final class Measurement {
   private String obstacle = "";
 
   /** The time of each input, and the earliest of them and of the event topics. */
-  private record Times(Map<DefinitionName, Long> inputs, long asOfMs) {
+  private record Times(Map<DefinitionName, Long> inputs, long asOfMs, MirrorTimes mirrors) {
     /** A source that has restarted can report an earlier time for a table. */
     Times latest(Times other) {
       Map<DefinitionName, Long> both = new HashMap<>(inputs);
       other.inputs.forEach((input, timeMs) -> both.merge(input, timeMs, Math::max));
-      return new Times(both, Math.max(asOfMs, other.asOfMs));
+      return new Times(both, Math.max(asOfMs, other.asOfMs), mirrors.latest(other.mirrors));
     }
   }
 
@@ -143,9 +150,27 @@ final class Measurement {
   }
 
   private Times takeTimes(long nowMs) {
+    Map<DefinitionName, FreshnessReport> whole = reportsByInput();
+    var mirrors =
+        MirrorTimes.of(
+            heldMirrors(whole),
+            whole.values().stream().map(FreshnessReport::getAsOfMs).reduce(nowMs, Math::min));
     Map<DefinitionName, Long> times = new HashMap<>();
     inputTimes().forEach((input, time) -> times.put(input, time.getAsOfMs()));
-    return new Times(times, times.values().stream().reduce(nowMs, Math::min));
+    return new Times(times, times.values().stream().reduce(nowMs, Math::min), mirrors);
+  }
+
+  /** The current reports of the mirrors whose tables are held. */
+  private Map<String, FreshnessReport> heldMirrors(Map<DefinitionName, FreshnessReport> of) {
+    Map<String, FreshnessReport> held = new HashMap<>();
+    lastFlow.ifPresent(
+        known ->
+            of.forEach((input, report) -> held.putAll(known.heldMirrors().apply(input, report))));
+    return held;
+  }
+
+  private Map<DefinitionName, FreshnessReport> reportsByInput() {
+    return Map.copyOf(Maps.transformValues(inputs, reports::apply));
   }
 
   /** The times of the inputs, and of each source of copies that of its earliest topic. */
@@ -168,18 +193,21 @@ final class Measurement {
 
   private InputFreshness inputTime(DefinitionName input) {
     FreshnessReport whole = reports.apply(inputs.get(input));
-    FreshnessReport used = flow == null ? whole : flow.narrow().apply(input, whole);
-    boolean silent = whole.getAsOfMs() == 0 && whole.getHeldBy().isEmpty();
-    return InputFreshness.newBuilder()
-        .setKind(input.kind())
-        .setName(input.name())
-        .setAsOfMs(used.getAsOfMs())
-        .setHeldBy(
-            silent
-                ? FreshnessReports.obstacle(
-                    input.kind(), input.name(), "it has not reported its freshness")
-                : used.getHeldBy())
-        .build();
+    FreshnessReport used = lastFlow.map(known -> known.narrow().apply(input, whole)).orElse(whole);
+    var time =
+        InputFreshness.newBuilder()
+            .setKind(input.kind())
+            .setName(input.name())
+            .setAsOfMs(used.getAsOfMs());
+    FreshnessReports.hold(time, FreshnessReports.condition(used));
+    if (whole.getAsOfMs() == 0) {
+      FreshnessReports.hold(time, behind(input, "it has not reported its freshness"));
+    }
+    return time.build();
+  }
+
+  private static ResultCondition behind(DefinitionName name, String cause) {
+    return FreshnessReports.obstacle(Code.BEHIND, name.kind(), name.name(), cause);
   }
 
   /**
@@ -252,6 +280,7 @@ final class Measurement {
 
   private synchronized void resolved(MeasuredFlow found, List<Integer> digests) {
     flow = found;
+    lastFlow = Optional.of(found);
     flowDigests = digests;
     roundReports = List.of();
   }
@@ -285,28 +314,22 @@ final class Measurement {
 
   /** The result of the last round, with the current obstacles. */
   synchronized FreshnessReport report() {
-    String own =
-        obstacle.isEmpty()
-            ? ""
-            : FreshnessReports.obstacle(definition.kind(), definition.name(), obstacle);
-    // An input that is held can also hold the stages, so its obstacle is the cause.
-    List<InputFreshness> current = inputTimes().values().stream().sorted(BY_TIME).toList();
-    FreshnessReport.Builder report =
-        FreshnessReport.newBuilder()
-            .setAsOfMs(measured.asOfMs)
-            .setHeldBy(
-                current.stream()
-                    .map(InputFreshness::getHeldBy)
-                    .filter(cause -> !cause.isEmpty())
-                    .findFirst()
-                    .orElse(own));
-    for (InputFreshness input : current) {
+    ResultCondition own = behind(definition, obstacle);
+    FreshnessReport.Builder report = FreshnessReport.newBuilder().setAsOfMs(measured.asOfMs);
+    // An input that is held can also hold the stages, so its obstacle comes first.
+    for (InputFreshness input : inputTimes().values().stream().sorted(BY_TIME).toList()) {
       var name = new DefinitionName(input.getKind(), input.getName());
+      FreshnessReports.hold(report, FreshnessReports.condition(input));
       report.addInputs(
-          input.toBuilder()
-              .setAsOfMs(measured.inputs.getOrDefault(name, 0L))
-              .setHeldBy(input.getHeldBy().isEmpty() ? own : input.getHeldBy()));
+          FreshnessReports.hold(
+              input.toBuilder().setAsOfMs(measured.inputs.getOrDefault(name, 0L)), own));
     }
-    return report.build();
+    Map<DefinitionName, FreshnessReport> whole = reportsByInput();
+    ResultCondition ofInputs =
+        whole.values().stream()
+            .map(FreshnessReports::condition)
+            .reduce(ResultConditions.NONE, ResultConditions::worse);
+    measured.mirrors.addTo(report, heldMirrors(whole), ResultConditions.worse(ofInputs, own));
+    return FreshnessReports.hold(report, own).build();
   }
 }

@@ -212,7 +212,12 @@ final class FreshnessModel {
     private MeasuredFlow resolve() {
       failSometimes();
       Set<TopicPartition> inputs = partitions();
-      return new MeasuredFlow(inputs, roots.contains(EVENTS), this::narrow, () -> pass(inputs));
+      return new MeasuredFlow(
+          inputs,
+          roots.contains(EVENTS),
+          this::narrow,
+          (input, report) -> Map.of(),
+          () -> pass(inputs));
     }
 
     private FreshnessReport narrow(DefinitionName input, FreshnessReport report) {

@@ -5,6 +5,8 @@ import io.byssus.definitions.family.ResultAge;
 import io.byssus.definitions.family.StoreReads;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
+import io.byssus.model.ErrorValue;
+import io.byssus.model.ResultConditions;
 import io.byssus.proto.internal.v1.ListStoredDefinitionsRequest;
 import io.byssus.proto.internal.v1.ListStoredDefinitionsResponse;
 import io.byssus.proto.signals.v1.GetValuesRequest;
@@ -58,7 +60,12 @@ final class AggregateValues {
     }
     return response.thenApply(
         whole -> {
+          if (whole.getResultsList().stream()
+              .anyMatch(one -> ErrorValue.occursIn(one.getValuesBytes()))) {
+            age.add(ResultConditions.INCOMPLETE);
+          }
           age.millis().ifPresent(whole::setResultAgeMs);
+          age.condition().ifPresent(whole::setResultCondition);
           return whole.build();
         });
   }

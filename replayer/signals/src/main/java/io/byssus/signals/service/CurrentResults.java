@@ -87,6 +87,9 @@ final class CurrentResults {
     if (found.hasResultAgeMs()) {
       response.setResultAgeMs(found.getResultAgeMs());
     }
+    if (found.hasResultCondition()) {
+      response.setResultCondition(found.getResultCondition());
+    }
     return response.build();
   }
 }

@@ -121,6 +121,7 @@ final class MemberList {
       piece.getRecordsList().forEach(record -> answer.addMembers(member(record)));
     }
     age.millis().ifPresentOrElse(answer::setResultAgeMs, answer::clearResultAgeMs);
+    age.condition().ifPresent(answer::setResultCondition);
     int place = next.isEmpty() ? shard + 1 : shard;
     if (place == reads.shards()) {
       return CompletableFuture.completedFuture(answer.build());

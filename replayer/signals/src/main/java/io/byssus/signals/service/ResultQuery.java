@@ -54,6 +54,7 @@ final class ResultQuery {
       users.forEach(all -> all.forEach(user -> answer.addResults(user.results())));
       users.forEach(all -> UserQuery.warning(all).ifPresent(answer::addWarnings));
       age.millis().ifPresent(answer::setResultAgeMs);
+      age.condition().ifPresent(answer::setResultCondition);
       if (request.hasFromMs() && request.hasToMs() && request.getFromMs() >= request.getToMs()) {
         answer.addWarnings(
             "the time range is empty: 'from' must be before 'to', which is exclusive");

@@ -1,20 +1,27 @@
 package io.byssus.tables.flow;
 
 import com.google.common.base.Suppliers;
+import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.MeasuredFlow;
+import io.byssus.proto.internal.v1.FreshnessReport;
+import io.byssus.proto.internal.v1.HeldTable;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.ColumnUse;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableInput;
+import io.byssus.tables.TableName;
 import io.byssus.tables.TopicClock.Deferred;
 import io.byssus.tables.TopicClock.Stage;
 import java.time.Clock;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -28,7 +35,11 @@ final class MeasuredFlows {
    *
    * @throws IllegalStateException if one of its topics does not exist
    */
-  static MeasuredFlow of(TableGeneration generation, GenerationFlow flow, FlowContext context) {
+  static MeasuredFlow of(
+      TableGeneration generation,
+      GenerationFlow flow,
+      Optional<Function<TableName, String>> mirrors,
+      FlowContext context) {
     List<Stage> stages =
         Stream.concat(flow.computing().stream(), flow.serving().stream()).distinct().toList();
     Set<String> tableTopics = new HashSet<>();
@@ -58,7 +69,28 @@ final class MeasuredFlows {
         readsEvents,
         (input, report) ->
             HeldTables.narrow(input, report, flow.tables().getOrDefault(input, Map.of())),
+        (input, report) ->
+            mirrors.map(names -> heldMirrors(input, report, flow, names)).orElse(Map.of()),
         new Passes(flow, stages, context)::start);
+  }
+
+  private static Map<String, FreshnessReport> heldMirrors(
+      DefinitionName input,
+      FreshnessReport report,
+      GenerationFlow flow,
+      Function<TableName, String> names) {
+    Map<TableName, ColumnUse> used = flow.tables().getOrDefault(input, Map.of());
+    FreshnessReport source = report.toBuilder().clearHeldTables().build();
+    Map<String, FreshnessReport> mirrors = new HashMap<>();
+    for (HeldTable held : report.getHeldTablesList()) {
+      var table = new TableName(held.getDatabase(), held.getTable());
+      if (used.containsKey(table)) {
+        mirrors.put(
+            names.apply(table),
+            HeldTables.narrow(input, source.toBuilder().addHeldTables(held).build(), used));
+      }
+    }
+    return mirrors;
   }
 
   /** The passes of one generation, one after the other. They share a barrier. */

@@ -6,7 +6,9 @@ import io.byssus.definitions.family.MeasuredFlow;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.TableGeneration;
+import io.byssus.tables.TableName;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** A family with definitions that read tables, or whose results are tables. */
 public interface TableFamily extends Family {
@@ -16,7 +18,8 @@ public interface TableFamily extends Family {
         (running, topics, replayer) -> {
           FlowContext context = FlowContext.of(replayer, topics);
           TableGeneration generation = context.generation(definition, running.number());
-          return MeasuredFlows.of(generation, flow(generation, context), context);
+          return MeasuredFlows.of(
+              generation, flow(generation, context), mirrors(generation, context), context);
         });
   }
 
@@ -33,6 +36,12 @@ public interface TableFamily extends Family {
    */
   default GenerationFlow flow(TableGeneration generation, String namespace, FlowContext context) {
     return flow(generation, context);
+  }
+
+  /** The own name of each table's namespace; empty unless the generation mirrors each table. */
+  default Optional<Function<TableName, String>> mirrors(
+      TableGeneration generation, FlowContext context) {
+    return Optional.empty();
   }
 
   /** Reads the current rows of a change source; empty unless this family captures them. */

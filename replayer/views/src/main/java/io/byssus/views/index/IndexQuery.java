@@ -125,6 +125,7 @@ public final class IndexQuery {
             .clearPageToken()
             .clearLinearizable()
             .clearNamespaceId()
+            .clearMaxResultAgeMs()
             .build()
             .toByteArray());
     return (int) checksum.getValue();

@@ -151,9 +151,10 @@ public final class IndexSearch {
     /** The read defaults of the documents' namespace also apply to the entries. */
     private ReadOptions options() {
       var defaults = generation.documents().getReadDefaults();
+      var options = ReadOptions.newBuilder().setMaxResultAgeMs(query.request().getMaxResultAgeMs());
       return query.request().getLinearizable()
-          ? ReadOptions.newBuilder().setConsistency(Consistency.LINEARIZABLE).build()
-          : ReadOptions.newBuilder()
+          ? options.setConsistency(Consistency.LINEARIZABLE).build()
+          : options
               .setConsistency(defaults.getConsistency())
               .setMaxStalenessMs(defaults.getMaxStalenessMs())
               .build();
@@ -273,6 +274,7 @@ public final class IndexSearch {
         response.setNextPageToken(query.token(generation.names().generation(), last));
       }
       age.millis().ifPresent(response::setResultAgeMs);
+      age.condition().ifPresent(response::setResultCondition);
       return response.build();
     }
   }

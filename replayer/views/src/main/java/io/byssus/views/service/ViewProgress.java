@@ -24,6 +24,7 @@ import io.byssus.tables.TopicClock;
 import io.byssus.tables.TopicClock.Stage;
 import io.byssus.tables.ViewNames;
 import io.byssus.tables.flow.FlowContext;
+import io.byssus.tables.flow.StopCheck;
 import io.byssus.views.pipeline.ViewFlow;
 import io.byssus.views.spec.ViewSource;
 import io.byssus.views.spec.ViewSpec;
@@ -34,6 +35,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -50,13 +52,17 @@ public final class ViewProgress {
   private final ViewSpec spec;
   private final boolean readsMarks;
   private final ControlPlaneClient controlPlane;
+  private final TableGeneration view;
+  private final FlowContext flows;
 
   ViewProgress(
       Topics topics, DispatcherContext context, ExpiringInputs expiring, TableGeneration view) {
     this.topics = topics;
     this.kafka = context.kafka();
     this.controlPlane = context.controlPlane();
-    var flow = ViewFlow.of(view, FlowContext.of(context, topics), expiring::expires);
+    this.view = view;
+    this.flows = FlowContext.of(context, topics);
+    var flow = ViewFlow.of(view, flows, expiring::expires);
     this.spec = flow.spec();
     this.sources = flow.sources();
     this.readsMarks = flow.layout().marks();
@@ -149,22 +155,23 @@ public final class ViewProgress {
     return freshness
         .setRecordsBehind(time.lag())
         .setHeldBy(commits.getHeldBy())
+        .setHold(commits.getHold())
         .setAtomicity(spec.isTransactional() && hasCommits(source) ? "transaction" : "row")
         .build();
   }
 
   /** What replayers have measured for a source; without a time if that is unknown. */
   private InputFreshness reported(ViewSource source) {
-    ViewNames view = source.view();
+    ViewNames names = source.view();
     var request =
         ListStoredDefinitionsRequest.newBuilder()
             .setKind(ViewSpec.NAME)
-            .setName(view.view())
+            .setName(names.view())
             .setWithStatus(true);
     try {
       return StoredGenerations.page(controlPlane, request.build()).getDefinitionsList().stream()
           .flatMap(definition -> definition.getGenerationsList().stream())
-          .filter(generation -> generation.getNumber() == view.generation())
+          .filter(generation -> generation.getNumber() == names.generation())
           .flatMap(generation -> FreshnessReports.of(generation).stream())
           .map(freshness -> ofInput(freshness, source.input()))
           .findFirst()
@@ -185,6 +192,7 @@ public final class ViewProgress {
                 InputFreshness.newBuilder()
                     .setAsOfMs(freshness.getAsOfMs())
                     .setHeldBy(freshness.getHeldBy())
+                    .setHold(freshness.getHold())
                     .build());
   }
 
@@ -196,6 +204,11 @@ public final class ViewProgress {
         .map(Generation::getYaml)
         .filter(yaml -> Definitions.readStored(yaml, ChangeSourceSpec.KIND).origin().hasCommits())
         .isPresent();
+  }
+
+  /** The check for holds of a wait that starts now. */
+  ViewHolds holds(Executor mayBlock) {
+    return new ViewHolds(view, flows, new StopCheck(controlPlane, mayBlock, true));
   }
 
   List<ViewSource> sources() {

@@ -20,9 +20,11 @@ import io.byssus.proto.views.v1.QueryRequest;
 import io.byssus.proto.views.v1.ViewServiceGrpc;
 import io.byssus.proto.views.v1.WatchDocumentsRequest;
 import io.byssus.runtime.Rpcs;
+import io.byssus.runtime.access.Caller;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.ViewNames;
+import io.byssus.tables.flow.HeldException;
 import io.byssus.tables.subscriptions.SubscriptionHost;
 import io.byssus.views.index.IndexQuery;
 import io.byssus.views.index.IndexSearch;
@@ -64,6 +66,7 @@ public final class ViewService implements BindableService, AutoCloseable {
   private final ExecutorService lookups = Threads.pool("view-lookups", 2, MAX_WAITING_LOOKUPS);
   private final ExecutorService filters =
       Threads.pool("view-filters", Runtime.getRuntime().availableProcessors(), MAX_WAITING_FILTERS);
+  private final ExecutorService stopChecks = Threads.perTask("view-stop-checks");
   private final IndexedGenerations indexed;
   private final IndexSearch search;
   private volatile boolean closed;
@@ -120,17 +123,33 @@ public final class ViewService implements BindableService, AutoCloseable {
       }
     }
     fields.finish();
+    Caller caller = Caller.current();
     return answer(
         request.getView(),
         USUAL_WAIT_SECONDS,
         (view, waits) -> {
-          if (!view.await(request.getChangesList(), waits)) {
+          if (!await(view, request, waits, caller)) {
             throw new ByssusException(
                 ErrorCode.DEADLINE_PASSED,
                 "the view " + request.getView() + " does not include the changes yet; try again");
           }
           return AwaitChangesResponse.getDefaultInstance();
         });
+  }
+
+  private boolean await(
+      ViewProgress view, AwaitChangesRequest request, BooleanSupplier waits, Caller caller)
+      throws InterruptedException {
+    try (ViewHolds holds = view.holds(stopChecks)) {
+      return view.await(
+          request.getChangesList(),
+          () -> {
+            holds.check();
+            return waits.getAsBoolean();
+          });
+    } catch (HeldException e) {
+      throw e.toError(caller, request.getView());
+    }
   }
 
   private CompletableFuture<GetFreshnessResponse> getFreshness(GetFreshnessRequest request) {
@@ -236,6 +255,7 @@ public final class ViewService implements BindableService, AutoCloseable {
     closed = true;
     threads.shutdownNow();
     lookups.shutdownNow();
+    stopChecks.shutdownNow();
     filters.shutdownNow();
     if (topics != null) {
       topics.close();

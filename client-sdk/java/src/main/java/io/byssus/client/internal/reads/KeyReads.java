@@ -21,6 +21,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The records that a multi-get reads. */
 final class KeyReads implements MultiReads<MultiGetRequest, MultiGetResponse, MultiGetResult> {
@@ -86,6 +87,11 @@ final class KeyReads implements MultiReads<MultiGetRequest, MultiGetResponse, Mu
       return Taken.fromAnotherShard(
           CallFailure.local(
               ErrorCode.NO_REPLICA, "the response came from a different shard than expected"));
+    }
+    Optional<CallFailure> tooOld =
+        result.hasError() ? Optional.empty() : terms.results().accept(context);
+    if (tooOld.isPresent()) {
+      return Taken.failed(tooOld.get());
     }
     Key key = keys.get(place);
     switch (result.getOutcomeCase()) {

@@ -155,7 +155,12 @@ final class RecordCall<Q, R, T> {
       return;
     }
     terms.session().saw(context.getShard(), context.getPosition());
-    result.complete(question.value.apply(answer));
+    Optional<CallFailure> tooOld = terms.results().accept(context);
+    if (tooOld.isPresent()) {
+      result.completeExceptionally(Failures.read(tooOld.get(), terms.requestId()));
+    } else {
+      result.complete(question.value.apply(answer));
+    }
   }
 
   private void failed(SessionView view, CallFailure failure) {

@@ -13,6 +13,7 @@ import io.byssus.proto.kv.v1.ScanRequest;
 import io.byssus.proto.kv.v1.ScanResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
@@ -99,6 +100,11 @@ final class ScanPageCall implements LiveCalls.Call {
       event.stream().stop();
       begin();
     } else {
+      Optional<CallFailure> tooOld = terms.results().accept(event.piece().getContext());
+      if (tooOld.isPresent()) {
+        abort(tooOld.get());
+        return;
+      }
       for (StoredRecord record : progress.take(event.piece())) {
         records.add(record);
         bytes += record.valueBytes();

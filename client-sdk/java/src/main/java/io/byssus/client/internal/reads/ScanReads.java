@@ -105,7 +105,7 @@ final class ScanReads implements MultiReads<MultiScanRequest, MultiScanResponse,
     return taken;
   }
 
-  private static Taken take(Page page, io.byssus.proto.kv.v1.ScanResult result, SessionView view) {
+  private Taken take(Page page, io.byssus.proto.kv.v1.ScanResult result, SessionView view) {
     if (!result.hasPage()) {
       return Taken.failed(
           CallFailure.ofPart(
@@ -117,7 +117,11 @@ final class ScanReads implements MultiReads<MultiScanRequest, MultiScanResponse,
           CallFailure.local(
               ErrorCode.NO_REPLICA, "the response came from a different shard than expected"));
     }
-    return page.take(piece) ? Taken.WHOLE : Taken.UNFINISHED;
+    return terms
+        .results()
+        .accept(piece.getContext())
+        .map(Taken::failed)
+        .orElseGet(() -> page.take(piece) ? Taken.WHOLE : Taken.UNFINISHED);
   }
 
   @Override

@@ -53,7 +53,8 @@ public record SessionView(ResolvedNamespace namespace, Map<Integer, Long> positi
     ReadOptions.Builder options =
         ReadOptions.newBuilder()
             .setConsistency(access().toProto(terms.consistency()))
-            .setCriticality(terms.tag().criticality());
+            .setCriticality(terms.tag().criticality())
+            .setMaxResultAgeMs(terms.results().maxAgeMs());
     if (!positions.isEmpty()) {
       options.putAllSessionToken(positions);
     }
