@@ -8,16 +8,15 @@ import com.google.protobuf.NullValue;
 import io.byssus.expressions.CelExpression;
 import io.byssus.expressions.CostBudget;
 import io.byssus.expressions.CostLimitException;
+import io.byssus.expressions.ErrorValueException;
 import io.byssus.expressions.JsonValues;
 import io.byssus.expressions.MissingFieldException;
 import io.byssus.expressions.TimeOrder;
 import io.byssus.expressions.ValueType;
 import io.byssus.model.ByssusException;
 import io.byssus.tables.RowKey;
-import io.byssus.tables.TableRecord.TooLarge;
 import io.byssus.tables.types.TableType;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -53,6 +52,7 @@ final class DocumentFilter {
   private final Map<String, Object> parameters;
   private final CelExpression condition;
   private long steps;
+  private boolean undecided;
 
   /** Throws INVALID_REQUEST if the filter or its parameters are invalid. */
   DocumentFilter(String text, String params, TableType documents) {
@@ -132,8 +132,7 @@ final class DocumentFilter {
 
   /**
    * Whether a document passes. As in SQL, it does not if an operand is null. Neither does it if the
-   * filter fails on a document that has an error object in place of some data: one oversized row
-   * must not make the following pages unreachable.
+   * filter needs an error value: one such document must not make the following pages unreachable.
    *
    * @throws ByssusException INVALID_REQUEST if the filter fails for another reason
    */
@@ -149,8 +148,11 @@ final class DocumentFilter {
       return condition.holds(variables, budget);
     } catch (CostLimitException e) {
       throw failure(key, e, "");
+    } catch (ErrorValueException e) {
+      undecided = true;
+      return false;
     } catch (IllegalArgumentException e) {
-      if (condition.failsOnlyOnNull(variables) || hasErrorObject(variables.get(DOC))) {
+      if (condition.failsOnlyOnNull(variables)) {
         return false;
       }
       throw failure(
@@ -162,12 +164,9 @@ final class DocumentFilter {
     }
   }
 
-  private static boolean hasErrorObject(Object value) {
-    if (value instanceof Map<?, ?> fields) {
-      return fields.containsKey(TooLarge.FIELD) || hasErrorObject(fields.values());
-    }
-    return value instanceof Collection<?> items
-        && items.stream().anyMatch(DocumentFilter::hasErrorObject);
+  /** Whether a document was omitted because of an error value. */
+  boolean hasUndecided() {
+    return undecided;
   }
 
   private static ByssusException failure(RowKey key, IllegalArgumentException cause, String hint) {

@@ -3,8 +3,11 @@ package io.byssus.views.index;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonToken;
+import com.google.protobuf.ByteString;
 import io.byssus.expressions.JsonValues;
 import io.byssus.expressions.ValueType;
+import io.byssus.proto.kv.v1.ScanRequest;
+import io.byssus.proto.kv.v1.SortKeyRange;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.types.OrderedText;
 import io.byssus.tables.types.TableType;
@@ -21,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The entries of one index. An entry is a {@link Reference} from a document to the texts of its
@@ -108,6 +112,23 @@ final class DocumentIndex {
 
   RowId row(RowKey target) {
     return new RowId(link.to(), target);
+  }
+
+  /** Scans that find an entry if the index omits a document. */
+  List<ScanRequest> omittedScans() {
+    var entries =
+        SortKeyRange.newBuilder()
+            .setStart(ByteString.copyFromUtf8(link.prefix()))
+            .setEnd(ByteString.copyFromUtf8(link.end()));
+    return Stream.of(MISTYPED, OVERSIZED)
+        .map(
+            reason ->
+                ScanRequest.newBuilder()
+                    .setPartitionKey(ByteString.copyFromUtf8(row(reason).text()))
+                    .setRange(entries)
+                    .setLimit(1)
+                    .build())
+        .toList();
   }
 
   /** The distinct entries of a document. */

@@ -182,7 +182,8 @@ public final class IndexPlan implements RowIndexer.Links {
           .orderBy()
           .forEach(by -> rules.add(by.field() + " must be " + IndexOrder.describe(by.type())));
     }
-    return String.join(", and ", rules);
+    return String.join(", and ", rules)
+        + (reason.equals(DocumentIndex.MISTYPED) ? "; an error value has no type" : "");
   }
 
   /** A document's key, for messages. */

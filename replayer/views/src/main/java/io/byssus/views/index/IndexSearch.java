@@ -1,10 +1,13 @@
 package io.byssus.views.index;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import com.google.protobuf.ByteString;
 import io.byssus.definitions.family.ResultAge;
 import io.byssus.definitions.family.StoreReads;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
+import io.byssus.model.ErrorValue;
 import io.byssus.model.GrpcErrors;
 import io.byssus.model.Limits;
 import io.byssus.proto.kv.v1.Consistency;
@@ -14,11 +17,13 @@ import io.byssus.proto.kv.v1.KeyResult;
 import io.byssus.proto.kv.v1.MultiGetRequest;
 import io.byssus.proto.kv.v1.MultiScanRequest;
 import io.byssus.proto.kv.v1.ReadOptions;
+import io.byssus.proto.kv.v1.ResultCondition;
 import io.byssus.proto.kv.v1.ScanRequest;
 import io.byssus.proto.kv.v1.ScanResult;
 import io.byssus.proto.views.v1.FindResponse;
 import io.byssus.tables.RowKey;
 import io.grpc.Context;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -39,6 +44,18 @@ public final class IndexSearch {
 
   /** Read for an empty page, because only reads of documents count towards the view's quota. */
   private static final RowKey ANY_KEY = new RowKey("-", "");
+
+  private static final int MAX_CACHED_INDEXES = 10_000;
+
+  /**
+   * Whether an index omits documents, by its identity. Without this cache, every query would also
+   * read the shards that list them.
+   */
+  private final Cache<DocumentIndex, Boolean> omitting =
+      CacheBuilder.newBuilder()
+          .maximumSize(MAX_CACHED_INDEXES)
+          .expireAfterWrite(Duration.ofSeconds(1))
+          .build();
 
   private final StoreReads reads;
   private final Executor filters;
@@ -119,7 +136,46 @@ public final class IndexSearch {
 
     CompletableFuture<FindResponse> read() {
       return CompletableFuture.runAsync(this::compileFilter, inCall)
-          .thenComposeAsync(compiled -> round(), inCall);
+          .thenComposeAsync(compiled -> omitsDocuments(), inCall)
+          .thenComposeAsync(
+              omits -> {
+                if (omits) {
+                  incomplete(
+                      ("index %s omits documents whose indexed fields are error values, mistyped or"
+                              + " too large; 'byssus describe View %s' names them")
+                          .formatted(index.spec().name(), generation.names().view()));
+                }
+                return round();
+              },
+              inCall);
+    }
+
+    private CompletableFuture<Boolean> omitsDocuments() {
+      Boolean cached = query.request().getLinearizable() ? null : omitting.getIfPresent(index);
+      if (cached != null) {
+        return CompletableFuture.completedFuture(cached);
+      }
+      return scan(index.omittedScans())
+          .thenApply(
+              results -> {
+                boolean omits = false;
+                for (ScanResult result : results) {
+                  if (!result.hasPage()) {
+                    throw GrpcErrors.fromKeyError(result.getError());
+                  }
+                  omits |= result.getPage().getRecordsCount() > 0;
+                }
+                omitting.put(index, omits);
+                return omits;
+              });
+    }
+
+    private void incomplete(String reason) {
+      age.add(
+          ResultCondition.newBuilder()
+              .setCode(ResultCondition.Code.INCOMPLETE)
+              .setReason(reason)
+              .build());
     }
 
     private void compileFilter() {
@@ -247,9 +303,12 @@ public final class IndexSearch {
       scanned++;
       scannedBytes += json.size();
       byte[] document = json.toByteArray();
-      if (result.hasRecord()
-          && range.returns(entry, key, document)
-          && filter.map(each -> each.holds(key, document)).orElse(true)) {
+      if (!result.hasRecord() || !range.returns(entry, key, document)) {
+        if (ErrorValue.occursIn(json)) {
+          // The index may not list it as omitted yet.
+          incomplete("the page omits a document that has an error value");
+        }
+      } else if (filter.map(each -> each.holds(key, document)).orElse(true)) {
         response
             .addDocumentsBuilder()
             .setPartitionKey(key.partitionKey())
@@ -272,6 +331,9 @@ public final class IndexSearch {
     private FindResponse end(boolean more) {
       if (more) {
         response.setNextPageToken(query.token(generation.names().generation(), last));
+      }
+      if (filter.filter(DocumentFilter::hasUndecided).isPresent()) {
+        incomplete("the page omits a document, because the filter needs one of its error values");
       }
       age.millis().ifPresent(response::setResultAgeMs);
       age.condition().ifPresent(response::setResultCondition);

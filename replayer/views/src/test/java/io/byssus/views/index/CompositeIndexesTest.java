@@ -138,6 +138,7 @@ class CompositeIndexesTest {
         .forEach(n -> index.put(n, "{\"n\":%d,\"tags\":[%d]}".formatted(n, n / 50)));
     FindResponse page = index.page(tags(100).setLimit(20)).join();
     assertEquals("4980", page.getDocuments(19).getPartitionKey());
+    assertEquals(0, scanned.removeFirst(), "the first scan looks for omitted documents");
     assertTrue(
         scanned.size() <= 3 && scanned.stream().mapToInt(n -> n).sum() < 350, scanned::toString);
   }
@@ -224,7 +225,7 @@ class CompositeIndexesTest {
     assertEquals(
         List.of("3", "5"), index.find(query("text").setFilter("doc.many.all(m, m.n == 1)")));
     assertEquals(List.of("3", "4", "5"), index.find(query("text")));
-    invalid(query("text").setFilter("doc.one.m == 1"), "fails on the document 5");
+    invalid(query("text").setFilter("doc.one.m == 1"), "fails on the document 4");
   }
 
   private void invalid(QueryRequest.Builder request, String expected) {

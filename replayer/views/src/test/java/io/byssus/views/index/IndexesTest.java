@@ -17,8 +17,10 @@ import io.byssus.proto.internal.v1.NamespaceEntry;
 import io.byssus.proto.kv.v1.Consistency;
 import io.byssus.proto.kv.v1.MultiGetRequest;
 import io.byssus.proto.kv.v1.MultiGetResponse;
+import io.byssus.proto.kv.v1.ResultCondition.Code;
 import io.byssus.proto.views.v1.QueryRequest;
 import io.byssus.runtime.config.ConfigException;
+import io.byssus.tables.LargeValues;
 import io.byssus.tables.RowKey;
 import io.byssus.views.pipeline.RowId;
 import io.byssus.views.spec.ViewSpec;
@@ -114,6 +116,25 @@ class IndexesTest {
     assertEquals(List.of("3"), index.find(query("n").addBy("a")));
     IntStream.rangeClosed(1, 6).forEach(id -> index.put(id, id < 3 ? null : "{}"));
     assertEquals(List.of(), index.plan.warnings(index));
+  }
+
+  @Test
+  void pagesAreIncompleteWhileAnErrorValueHidesADocument() {
+    String error = LargeValues.ERROR.toJson();
+    index.put(1, "{\"g\":\"a\",\"v\":1,\"x\":" + error + "}");
+    assertEquals(Code.INCOMPLETE, condition(query("n").addBy("a").setFilter("doc.x != 1")));
+    for (String unknown :
+        List.of(error, "{\"g\":\"a\",\"v\":" + error + "}", "{\"v\":2,\"g\":" + error + "}")) {
+      index.put(2, unknown);
+      assertEquals(List.of("1"), index.find(query("n").addBy("a")));
+      assertEquals(Code.INCOMPLETE, condition(query("n").addBy("a")));
+      index.put(2, "{\"g\":\"b\"}");
+      assertEquals(Code.CODE_UNSPECIFIED, condition(query("n").addBy("a").setFilter("doc.v == 1")));
+    }
+  }
+
+  private Code condition(QueryRequest.Builder request) {
+    return index.page(request).join().getResultCondition().getCode();
   }
 
   @Test
