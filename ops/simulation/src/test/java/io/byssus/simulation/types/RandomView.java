@@ -68,13 +68,13 @@ final class RandomView {
     String type = family.isNumeric() ? "number" : family == Family.TIME ? "time" : "text";
     String value = order.of("i", "i").sql();
     String found =
-        "SELECT %s FROM documents i WHERE %s = %s%s"
+        "SELECT %s FROM documents i WHERE %s = %s"
             .formatted(
                 database.list(
-                    Field.SERIAL.of("i", "i"), (ordered ? value + ", " : "") + "i.k1, i.k2"),
+                    Field.SERIAL.of("i", "i"),
+                    (ordered ? "(%1$s) IS NULL, %1$s, ".formatted(value) : "") + "i.k1, i.k2"),
                 by.of("i", "i").sql(),
-                by.sql(),
-                ordered ? " AND " + value + " IS NOT NULL" : "");
+                by.sql());
     columns.outputs.add(
         new Output("index by " + by.label(), Field.SERIAL.as(Relation.FOUND), Shape.LIST));
     return new Relation(

@@ -139,7 +139,7 @@ final class IndexedView {
 
   private void requireEqual(String spent) throws SQLException {
     assertEquals(
-        select("country = 'NL' AND spent IS NOT NULL ORDER BY " + spent + ", id"),
+        select("country = 'NL' ORDER BY spent IS NULL, " + spent + ", id"),
         findAll(client, "buyers", SPENDERS));
     assertEquals(
         select("seen <= '2026-03-29 00:00:02.5' ORDER BY seen DESC, id DESC"),

@@ -253,7 +253,7 @@ final class ViewTrialTest {
         .expect(
             0,
             "differs from the served document",
-            "+ third: null",
+            "+ third: {\"byssus_error\":{\"code\":\"EVALUATION_FAILED\"",
             "+ added: \"s4\"",
             "failed: row.order.last[0].price / 0",
             "9/x (the view's table has no row with this key)");
