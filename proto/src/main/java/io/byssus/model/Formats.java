@@ -101,6 +101,9 @@ public final class Formats {
   /** The first format in which capture replaces only the large columns of an oversized row. */
   public static final int LARGE_VALUES = 6;
 
+  /** The first format in which change sources have {@code optionalColumns}. */
+  public static final int OPTIONAL_COLUMNS = 6;
+
   /** The highest format that this release reads, and writes once the cluster has reached it. */
   public static final int HIGHEST = 6;
 

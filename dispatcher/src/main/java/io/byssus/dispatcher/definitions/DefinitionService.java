@@ -99,6 +99,10 @@ public final class DefinitionService implements BindableService {
             () -> DefaultPartitions.hasOneBroker(context.kafka(), clusterName.get()));
     List<StoredDefinition> before = stored.all("");
     var trials = new DefinitionTrials(context, before, text.definitions());
+    if (trials.canRefuse()) {
+      List<AppliedDefinition> planned = text.apply(true, before, map.get(), partitions);
+      trials.refuseMismatches(planned, text.definitions(), request.getValidateOnly());
+    }
     List<AppliedDefinition> applied =
         text.apply(request.getValidateOnly(), before, map.get(), partitions);
     return ApplyDefinitionsResponse.newBuilder()

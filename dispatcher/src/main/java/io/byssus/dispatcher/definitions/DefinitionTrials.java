@@ -1,5 +1,6 @@
 package io.byssus.dispatcher.definitions;
 
+import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.DispatcherContext;
 import io.byssus.definitions.family.ReplayerCalls;
@@ -27,13 +28,15 @@ import io.grpc.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Has a replayer check or try the definitions of one text. It connects only with the settings of
- * inputs that already run, so a text that is never applied causes no connection to a new address.
+ * Has a replayer check or try the definitions of one text. Trials and dry runs connect only with
+ * settings that are already in use, so they cause no connection to a new address.
  */
 final class DefinitionTrials {
   private static final int MAX_KEYS = 20;
@@ -42,9 +45,15 @@ final class DefinitionTrials {
   /** A database that does not respond delays the result of a plain apply by this much. */
   private static final Duration APPLY_TIMEOUT = Duration.ofSeconds(3);
 
+  /** As {@link #APPLY_TIMEOUT}, for the check that can refuse a definition. */
+  private static final Duration REFUSAL_TIMEOUT = Duration.ofSeconds(10);
+
   private final DispatcherContext context;
   private final List<StoredDefinition> stored;
   private final List<CheckedDefinition> definitions;
+
+  /** Why {@link #refuseMismatches} could not check a definition. */
+  private final Map<DefinitionName, String> unchecked = new HashMap<>();
 
   /**
    * @param stored all definitions, before the text is applied
@@ -59,15 +68,55 @@ final class DefinitionTrials {
     this.definitions = definitions;
   }
 
+  /** Whether {@link #refuseMismatches} may have anything to check. */
+  boolean canRefuse() {
+    return definitions.stream().anyMatch(DefinitionTrials::isCheckedBeforeApply);
+  }
+
+  /**
+   * Throws INVALID_REQUEST if a definition that would get a new generation does not fit its server.
+   *
+   * @param planned the result of a dry run
+   * @param storable the definitions as they would be stored
+   */
+  void refuseMismatches(
+      List<AppliedDefinition> planned, List<CheckedDefinition> storable, boolean dryRun) {
+    Deadline deadline = deadline(REFUSAL_TIMEOUT, 0.5);
+    List<TextProblem> problems = new ArrayList<>();
+    for (AppliedDefinition each : planned) {
+      CheckedDefinition definition = find(storable, each);
+      DefinitionKind<Object> kind = DefinitionAccess.kindOf(definition.name());
+      if (!isCheckedBeforeApply(definition) || !isEdited(each)) {
+        continue;
+      }
+      List<Object> serving = servingSpecs(definition.name());
+      if (serving.stream().anyMatch(spec -> kind.buildsSame(spec, definition.spec()))) {
+        // The text only cancels a build.
+        continue;
+      }
+      if (dryRun
+          && serving.stream().noneMatch(spec -> kind.connectsSame(spec, definition.spec()))) {
+        unchecked.put(definition.name(), "a dry run does not use new connection settings");
+        continue;
+      }
+      try {
+        RunTrialRequest.Builder request = request(definition).setCheckOnly(true);
+        problems.addAll(problems(definition, call(definition, request, deadline)));
+      } catch (ByssusException e) {
+        unchecked.put(definition.name(), e.getMessage());
+      }
+    }
+    refuse(problems);
+  }
+
   /** Adds the result of its check to each definition that is not built yet. It never fails. */
   List<AppliedDefinition> check(List<AppliedDefinition> applied, boolean dryRun) {
     Deadline deadline = dryRun ? deadline(TIMEOUT, 0.8) : deadline(APPLY_TIMEOUT, 0.3);
     List<AppliedDefinition> checked = new ArrayList<>();
     for (AppliedDefinition each : applied) {
-      var name = new DefinitionName(each.getDefinition().getKind(), each.getDefinition().getName());
-      CheckedDefinition definition =
-          definitions.stream().filter(one -> one.name().equals(name)).findFirst().orElseThrow();
+      CheckedDefinition definition = find(definitions, each);
       AppliedDefinition.Builder result = each.toBuilder().setCanTry(hasTrials(definition));
+      result.setUnchecked(unchecked.getOrDefault(definition.name(), ""));
       if (hasTrials(definition) && needsBuild(each)) {
         try {
           RunTrialRequest.Builder request = request(definition).setCheckOnly(true);
@@ -84,9 +133,19 @@ final class DefinitionTrials {
     return checked;
   }
 
+  private static CheckedDefinition find(List<CheckedDefinition> all, AppliedDefinition applied) {
+    var name =
+        new DefinitionName(applied.getDefinition().getKind(), applied.getDefinition().getName());
+    return all.stream().filter(one -> one.name().equals(name)).findFirst().orElseThrow();
+  }
+
+  private static boolean isEdited(AppliedDefinition applied) {
+    return applied.getChange() != DefinitionChange.UNCHANGED && !applied.getInPlace();
+  }
+
   /** An unchanged definition may still wait for its migration. */
   private static boolean needsBuild(AppliedDefinition applied) {
-    return (applied.getChange() != DefinitionChange.UNCHANGED && !applied.getInPlace())
+    return isEdited(applied)
         || applied.getDefinition().getGenerationsList().stream()
             .anyMatch(each -> each.getState() == GenerationState.BUILDING);
   }
@@ -105,16 +164,20 @@ final class DefinitionTrials {
             definition,
             request(definition).addAllKeys(request.getKeysList()),
             deadline(TIMEOUT, 0.9));
-    if (response.getProblemsCount() > 0) {
-      throw DefinitionProblems.refusal(
-          problems(definition, response).stream()
-              .map(each -> new ConfigProblem(each.getLine(), each.getColumn(), each.getText()))
-              .toList());
-    }
+    refuse(problems(definition, response));
     return response.getTrial().toBuilder()
         .setKind(definition.name().kind())
         .setName(definition.name().name())
         .build();
+  }
+
+  private static void refuse(List<TextProblem> problems) {
+    if (!problems.isEmpty()) {
+      throw DefinitionProblems.refusal(
+          problems.stream()
+              .map(each -> new ConfigProblem(each.getLine(), each.getColumn(), each.getText()))
+              .toList());
+    }
   }
 
   private CheckedDefinition choose(String name) {
@@ -134,6 +197,10 @@ final class DefinitionTrials {
     return DefinitionAccess.kindOf(definition.name()).hasTrials(definition.spec());
   }
 
+  private static boolean isCheckedBeforeApply(CheckedDefinition definition) {
+    return DefinitionAccess.kindOf(definition.name()).isCheckedBeforeApply(definition.spec());
+  }
+
   private RunTrialRequest.Builder request(CheckedDefinition definition) {
     RunTrialRequest.Builder request = RunTrialRequest.newBuilder().setYaml(definition.yaml());
     for (DefinitionName input : definition.inputs()) {
@@ -151,6 +218,15 @@ final class DefinitionTrials {
           .setGeneration(running.getNumber());
     }
     return request;
+  }
+
+  private List<Object> servingSpecs(DefinitionName name) {
+    return stored.stream()
+        .filter(each -> each.getKind().equals(name.kind()) && each.getName().equals(name.name()))
+        .flatMap(each -> each.getGenerationsList().stream())
+        .filter(each -> each.getState() == GenerationState.SERVING && !each.getFrozen())
+        .flatMap(each -> StoredDefinitions.spec(name, each).stream())
+        .toList();
   }
 
   /** The generation that a new reader would read. */

@@ -3,6 +3,7 @@ package io.byssus.changes;
 import io.byssus.changes.service.CatalogService;
 import io.byssus.changes.service.ChangeService;
 import io.byssus.changes.source.SourceRun;
+import io.byssus.changes.source.SourceTrial;
 import io.byssus.changes.source.TableRows;
 import io.byssus.changes.verify.Verification;
 import io.byssus.changes.verify.VerificationSchedule;
@@ -15,6 +16,8 @@ import io.byssus.definitions.family.MeasuredFlow;
 import io.byssus.definitions.family.OperationTask;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.definitions.family.TrialTask;
+import io.byssus.proto.definitions.v1.TryDefinitionResponse;
 import io.byssus.sinks.SinkNames;
 import io.byssus.sinks.SinkSpec;
 import io.byssus.sinks.TargetSpec;
@@ -28,6 +31,7 @@ import io.byssus.tables.flow.GenerationFlow;
 import io.byssus.tables.flow.RowLookup;
 import io.byssus.tables.flow.TableFamily;
 import io.grpc.BindableService;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -91,6 +95,12 @@ public final class ChangesFamily implements TableFamily {
     return task.kind().equals(Verification.KIND) && isOf(SinkKind.KIND, generation)
         ? Verification.run(task, generation, context)
         : TableFamily.super.operate(task, generation, context);
+  }
+
+  @Override
+  public TryDefinitionResponse trial(TrialTask task, ReplayerContext context) throws IOException {
+    SourceTrial.run(task.generation(), context.secrets());
+    return TryDefinitionResponse.getDefaultInstance();
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.byssus.changes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.changes.verify.VerificationSpec;
 import io.byssus.definitions.DefinitionName;
@@ -53,6 +54,18 @@ class DefinitionsTest {
         from: sakila
         namespaces:
       """;
+
+  @Test
+  void anOptionalColumnMustBeHiddenAndNeedsFormat6() {
+    String optional = SOURCE + "  optionalColumns: [sakila.film.pin]\n";
+    String refusal =
+        assertThrows(ConfigException.class, () -> Definitions.read(optional)).getMessage();
+    assertTrue(refusal.contains("sakila.film.pin is not hidden"), refusal);
+    var masked = Definitions.read(optional + "  maskColumns: [sakila.film.PIN]\n").get(0).spec();
+    assertEquals(
+        Map.of("optionalColumns", 6),
+        ChangeSourceSpec.KIND.settingFormats((ChangeSourceSpec) masked));
+  }
 
   @Test
   void definitionsComeAfterThoseThatTheyReadFrom() {

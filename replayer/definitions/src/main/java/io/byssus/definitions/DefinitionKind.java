@@ -81,6 +81,20 @@ public interface DefinitionKind<T> {
     return false;
   }
 
+  /**
+   * Whether a replayer compares the spec with the server that it names before a new generation is
+   * stored. A mismatch is refused. The generation must repeat the check, which {@code apply} omits
+   * if the server is unreachable.
+   */
+  default boolean isCheckedBeforeApply(T spec) {
+    return false;
+  }
+
+  /** Whether two specs connect to the same server with the same login. */
+  default boolean connectsSame(T one, T other) {
+    return false;
+  }
+
   /** The value of the setting {@link Partitions}; empty if the kind does not have it. */
   default OptionalInt partitions(T spec) {
     return OptionalInt.empty();

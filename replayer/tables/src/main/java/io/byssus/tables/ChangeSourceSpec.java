@@ -6,6 +6,7 @@ import io.byssus.definitions.Endpoints;
 import io.byssus.definitions.Needs;
 import io.byssus.definitions.Partitions;
 import io.byssus.model.Alert;
+import io.byssus.model.Formats;
 import io.byssus.proto.definitions.v1.Endpoint;
 import io.byssus.runtime.config.Section;
 import io.byssus.runtime.config.Setting;
@@ -22,6 +23,7 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * A database whose changes are captured into topics, one for each table.
@@ -33,6 +35,7 @@ import java.util.function.Supplier;
  * @param masked columns whose texts are replaced by ***, in the same form
  * @param partitions of each topic; fixed for a generation
  * @param snapshotRowsPerSecond the most rows that snapshots read per second; 0 for no limit
+ * @param optionalColumns the entries of {@code leftOut} and {@code masked} that may match nothing
  */
 public record ChangeSourceSpec(
     Origin origin,
@@ -41,7 +44,8 @@ public record ChangeSourceSpec(
     List<String> leftOut,
     List<String> masked,
     int partitions,
-    int snapshotRowsPerSecond) {
+    int snapshotRowsPerSecond,
+    List<String> optionalColumns) {
   /** Its kind. */
   public static final DefinitionKind<ChangeSourceSpec> KIND = new Kind();
 
@@ -52,6 +56,7 @@ public record ChangeSourceSpec(
     leftOut = List.copyOf(leftOut);
     masked = List.copyOf(masked);
     excluded = List.copyOf(excluded);
+    optionalColumns = List.copyOf(optionalColumns);
   }
 
   /** A source that excludes no table, and whose snapshots have no limit. */
@@ -61,7 +66,12 @@ public record ChangeSourceSpec(
       List<String> leftOut,
       List<String> masked,
       int partitions) {
-    this(origin, tables, List.of(), leftOut, masked, partitions, 0);
+    this(origin, tables, List.of(), leftOut, masked, partitions, 0, List.of());
+  }
+
+  /** The entries of 'leaveOutColumns' and 'maskColumns'. */
+  private List<String> hidden() {
+    return Stream.concat(leftOut.stream(), masked.stream()).toList();
   }
 
   /** Whether 'tables' matches a table, and the source does not skip it. */
@@ -121,7 +131,13 @@ public record ChangeSourceSpec(
                   + " tables are captured again"),
           spec.integer("snapshotRowsPerSecond", 0, MAX_SNAPSHOT_RATE)
               .about("the maximum rows per second that snapshots read, or 0 for no limit")
-              .orElse(0));
+              .orElse(0),
+          TablePattern.columns(spec, "optionalColumns")
+              .about(
+                  "the entries of 'leaveOutColumns' and 'maskColumns' that may match no column,"
+                      + " such as the names before and after a rename; any other entry that"
+                      + " matches no column is refused")
+              .orElse(List.of()));
     }
 
     private static Origin origin(Section spec) {
@@ -166,7 +182,14 @@ public record ChangeSourceSpec(
       if (!value.excluded().isEmpty() && !origin.tables().isEmpty()) {
         spec.problem("exclude", "remove it; this source always captures " + value.tables().get(0));
       }
-      if (!value.leftOut().isEmpty() || !value.masked().isEmpty()) {
+      for (String entry : value.optionalColumns()) {
+        if (value.hidden().stream().noneMatch(entry::equalsIgnoreCase)) {
+          spec.problem(
+              "optionalColumns",
+              entry + " is not hidden; add the same entry to 'maskColumns' or 'leaveOutColumns'");
+        }
+      }
+      if (!value.hidden().isEmpty()) {
         String setting = value.leftOut().isEmpty() ? "maskColumns" : "leaveOutColumns";
         origin.whyNoHiddenColumns().ifPresent(why -> spec.problem(setting, "remove it; " + why));
       }
@@ -196,7 +219,20 @@ public record ChangeSourceSpec(
       if (spec.snapshotRowsPerSecond() > 0) {
         formats.put("snapshotRowsPerSecond", 4);
       }
+      if (!spec.optionalColumns().isEmpty()) {
+        formats.put("optionalColumns", Formats.OPTIONAL_COLUMNS);
+      }
       return formats;
+    }
+
+    @Override
+    public boolean isCheckedBeforeApply(ChangeSourceSpec spec) {
+      return !spec.hidden().isEmpty();
+    }
+
+    @Override
+    public boolean connectsSame(ChangeSourceSpec one, ChangeSourceSpec other) {
+      return one.origin().equals(other.origin());
     }
 
     @Override

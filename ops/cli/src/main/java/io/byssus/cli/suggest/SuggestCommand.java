@@ -186,7 +186,6 @@ public final class SuggestCommand extends Subcommand {
     if (!check.problems().isEmpty()) {
       return new Schema(check, choice, new TreeMap<>(), notes);
     }
-    // Capture only warns, but a pipe to apply would copy the values before the user can react.
     List<String> unknown = first ? choice.unknownColumns() : List.of();
     if (!unknown.isEmpty()) {
       throw usage(

@@ -37,6 +37,7 @@ final class PipelinePagesTest {
         mariadb: {address: "127.0.0.1:%d", user: %s, passwordFile: shop}
         tables: [shop.*]
         maskColumns: [shop.cards.number]
+        optionalColumns: [shop.cards.number]
         partitions: 1
       ---
       apiVersion: byssus/v1

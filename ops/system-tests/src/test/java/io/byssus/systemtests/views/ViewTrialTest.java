@@ -117,7 +117,16 @@ final class ViewTrialTest {
       String views = ORDERS.formatted("maria", "shop") + ORDERS.formatted("pg", "public");
       command(0, five + views, "apply --dry-run")
           .expect(0, "View pg were not checked: ChangeSource pg is not running");
+      String misspelt = five.replace("people.pin", "people.pni");
+      command(0, misspelt, "apply --dry-run").expect(0, "does not use new connection settings");
+      command(2, misspelt, "apply")
+          .expect(2, "did you mean shop.people.pin?", "did you mean public.people.pin?");
+      assertEquals(List.of(), client.definitions().list());
       command(0, five, "apply --wait");
+      command(2, misspelt, "apply --dry-run").expect(2, "shop.people.pni, which matched no column");
+      String marked =
+          misspelt.replaceAll("maskColumns: (\\S+),", "maskColumns: $1, optionalColumns: $1,");
+      command(0, marked, "apply --dry-run");
       checkMistakes(sources);
 
       List<Key> keys = IntStream.rangeClosed(0, 9).mapToObj(i -> Key.of("" + i)).toList();
@@ -173,6 +182,8 @@ final class ViewTrialTest {
                       .toString()
                       .contains("TABLE_WITHHELD"));
       requireRefused(attempt(views, "views try --name maria 1"), "is withheld");
+      // The masks no longer match, but no new generation would start with them.
+      command(0, five, "apply");
     }
   }
 

@@ -5,6 +5,7 @@ import io.byssus.changes.database.Database;
 import io.byssus.changes.database.DatabaseCheck;
 import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.TableReader;
+import io.byssus.changes.database.UnmatchedEntries;
 import io.byssus.runtime.certs.TrustedCertificates;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TableSelection;
@@ -111,6 +112,11 @@ public final class BinlogDatabase implements Database {
       result.problems().add(unreachable(e));
     }
     return result;
+  }
+
+  @Override
+  public List<String> unmatchedEntries(DatabaseCheck check) {
+    return UnmatchedEntries.of(BinlogSettings.selection(config), config, check);
   }
 
   @Override

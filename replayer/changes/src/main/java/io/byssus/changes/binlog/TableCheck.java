@@ -6,6 +6,7 @@ import io.byssus.changes.columns.Options;
 import io.byssus.changes.database.ChangeStream;
 import io.byssus.changes.database.ColumnNotice;
 import io.byssus.changes.database.DatabaseCheck;
+import io.byssus.changes.database.UnmatchedEntries;
 import io.byssus.model.Limits;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.TableName;
@@ -38,12 +39,11 @@ final class TableCheck {
   private static final Logger log = LoggerFactory.getLogger(TableCheck.class);
   private static final int TINY_TEXT_BYTES = 255;
   private static final int TEXT_BYTES = 65_535;
+
+  @SuppressWarnings("InlineFormatString")
   private static final String NO_SUCH_TABLE =
       "'tables' has %s, which matched no table when capture started; check the name, or GRANT"
           + " SELECT on the table to the capture user";
-  private static final String NO_SUCH_COLUMN =
-      " has %s, which matched no column when capture started; check the spelling, because otherwise"
-          + " the values that you meant to hide are captured";
 
   @SuppressWarnings("InlineFormatString")
   private static final String CASCADES =
@@ -92,23 +92,19 @@ final class TableCheck {
     List<Pattern> wanted = patterns(config, "table.include.list");
     List<TableId> all = Catalog.tables(statement);
     all.sort(Comparator.comparing(TableId::toString));
-    var tables = new UnmatchedEntries(wanted);
-    var excluded = new UnmatchedEntries(check.excluded);
-    var masked = new UnmatchedEntries(check.masked);
     TableSelection selection = BinlogSettings.selection(config);
     result.warnOfShadowTables(selection, all.stream().map(TableCheck::name).toList());
     for (TableId id : all) {
-      tables.found(id.toString());
       if (matches(wanted, id.toString()) && selection.selects(name(id))) {
-        for (String column : check.add(id, result)) {
-          excluded.found(id + "." + column);
-          masked.found(id + "." + column);
-        }
+        check.add(id, result);
       }
     }
-    result.warnings().addAll(tables.warnings(NO_SUCH_TABLE));
-    result.warnings().addAll(excluded.warnings("'leaveOutColumns'" + NO_SUCH_COLUMN));
-    result.warnings().addAll(masked.warnings("'maskColumns'" + NO_SUCH_COLUMN));
+    for (Pattern entry : wanted) {
+      if (all.stream().noneMatch(id -> entry.matcher(id.toString()).matches())) {
+        result.warnings().add(NO_SUCH_TABLE.formatted(BinlogSettings.asWritten(entry.pattern())));
+      }
+    }
+    result.warnings().addAll(UnmatchedEntries.of(selection, config, result));
     if (!filter.isEmpty()) {
       result
           .warnings()
@@ -178,8 +174,8 @@ final class TableCheck {
     }
   }
 
-  /** Adds the findings about one table, and returns the names of its columns. */
-  private List<String> add(TableId id, DatabaseCheck result) throws SQLException {
+  /** Adds the findings about one table. */
+  private void add(TableId id, DatabaseCheck result) throws SQLException {
     TableName name = name(id);
     Optional<TableDefinition> definition = read(id);
     Optional<Table> table = definition.map(TableDefinition::table);
@@ -189,7 +185,7 @@ final class TableCheck {
     table.ifPresent(t -> result.problems().addAll(hidingProblems(t, excluded, masked)));
     if (obstacle.isPresent()) {
       result.leftOut().put(name, obstacle.get());
-      return columns;
+      return;
     }
     result.tables().put(name.toString(), name);
     String engine = definition.map(TableDefinition::engine).orElse("");
@@ -209,7 +205,6 @@ final class TableCheck {
       cascading.add(
           keys.stream().map(ForeignKey::name).collect(Collectors.joining(", ", name + " (", ")")));
     }
-    return columns;
   }
 
   private Optional<String> obstacle(Table table) {

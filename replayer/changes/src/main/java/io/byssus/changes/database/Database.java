@@ -18,6 +18,15 @@ public interface Database {
   /** Checks the server and the selected tables. An unreachable server is reported as a problem. */
   DatabaseCheck check();
 
+  /**
+   * Returns the {@link UnmatchedEntries#problems}, which keep a new generation from starting.
+   *
+   * @param check a result of {@link #check()} without problems
+   */
+  default List<String> unmatchedEntries(DatabaseCheck check) {
+    return List.of();
+  }
+
   /** The selected tables and hidden columns; empty unless the tables have declared columns. */
   default Optional<TableSelection> selection() {
     return Optional.empty();

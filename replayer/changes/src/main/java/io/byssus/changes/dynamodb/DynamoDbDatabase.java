@@ -4,6 +4,7 @@ import io.byssus.changes.database.ChangeStream;
 import io.byssus.changes.database.Database;
 import io.byssus.changes.database.DatabaseCheck;
 import io.byssus.changes.database.TableReader;
+import io.byssus.changes.database.UnmatchedEntries;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TablePatterns;
 import io.byssus.tables.dynamodb.DynamoDbClients;
@@ -13,15 +14,21 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.kafka.connect.errors.ConnectException;
 import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.services.dynamodb.model.ScanRequest;
+import software.amazon.awssdk.services.dynamodb.model.ScanResponse;
 
 /** The DynamoDB tables of a change source. */
 public final class DynamoDbDatabase implements Database {
   private static final String NO_TABLES =
       DatabaseCheck.NO_MATCH + "; check the region and the names, which are dynamodb.TABLE";
-  private static final String NO_SUCH_TABLE =
-      "'%s' has %s, which matched no table when capture started; check the name";
+
+  /** The limits of the sample of a table. A page has at most 1 MB. */
+  private static final int SAMPLE_ITEMS = 1_000;
+
+  private static final int SAMPLE_PAGES = 4;
 
   private final DynamoDbSettings settings;
   private DatabaseCheck checked;
@@ -63,28 +70,48 @@ public final class DynamoDbDatabase implements Database {
     checked.tables().put(table.toString(), table);
   }
 
-  /** Items have no schema, so only the table of a column's entry can be checked. */
   private void checkEntries() {
-    List<TableName> found = new ArrayList<>(checked.tables().values());
-    found.addAll(checked.leftOut().keySet());
+    List<TableName> found = selected(checked);
     if (found.isEmpty()) {
       checked.problems().add(NO_TABLES);
     }
     for (String entry : settings.tables()) {
       if (found.stream().noneMatch(new TablePatterns(List.of(entry))::match)) {
-        checked.warnings().add(NO_SUCH_TABLE.formatted("tables", entry));
+        checked
+            .warnings()
+            .add(
+                "'tables' has %s, which matched no table when capture started; check the name"
+                    .formatted(entry));
       }
     }
-    checkColumns("leaveOutColumns", settings.leftOut(), found);
-    checkColumns("maskColumns", settings.masked(), found);
   }
 
-  private void checkColumns(String key, List<String> entries, List<TableName> found) {
-    for (String entry : entries) {
-      var anyColumn = new TablePatterns(List.of(entry.replaceFirst("[^.]+$", "*")));
-      if (found.stream().noneMatch(table -> anyColumn.matchColumn(table, ""))) {
-        checked.warnings().add(NO_SUCH_TABLE.formatted(key, entry));
-      }
+  private static List<TableName> selected(DatabaseCheck check) {
+    return Stream.concat(check.tables().values().stream(), check.leftOut().keySet().stream())
+        .toList();
+  }
+
+  /** Items have no schema, so an entry must match an attribute of one of the first items. */
+  @Override
+  public List<String> unmatchedEntries(DatabaseCheck check) {
+    UnmatchedEntries entries = settings.unmatchedEntries();
+    try (var clients = settings.connect(true)) {
+      selected(check).forEach(table -> sample(clients, table, entries));
+    } catch (SdkException e) {
+      throw new ConnectException(DynamoDbClients.text(e));
+    }
+    return entries.problems("no attribute in a sample of the selected tables' items");
+  }
+
+  private static void sample(DynamoDbClients clients, TableName table, UnmatchedEntries entries) {
+    ScanRequest.Builder request =
+        ScanRequest.builder().tableName(table.table()).consistentRead(true);
+    int remaining = SAMPLE_ITEMS;
+    for (int pages = 0; pages < SAMPLE_PAGES && remaining > 0 && entries.mayMatch(table); pages++) {
+      ScanResponse page = clients.tables().scan(request.limit(remaining).build());
+      page.items().forEach(item -> entries.found(table, item.keySet()));
+      remaining = page.lastEvaluatedKey().isEmpty() ? 0 : remaining - page.items().size();
+      request.exclusiveStartKey(page.lastEvaluatedKey());
     }
   }
 

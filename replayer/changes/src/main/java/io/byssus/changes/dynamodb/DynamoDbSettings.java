@@ -3,6 +3,7 @@ package io.byssus.changes.dynamodb;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.byssus.changes.database.ChangeStream;
+import io.byssus.changes.database.UnmatchedEntries;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.TableName;
@@ -114,6 +115,10 @@ public final class DynamoDbSettings {
 
   List<String> masked() {
     return list(MASKED);
+  }
+
+  UnmatchedEntries unmatchedEntries() {
+    return new UnmatchedEntries(leftOut(), masked(), config);
   }
 
   /** The valid table names that {@code tables} contains without a wildcard. */

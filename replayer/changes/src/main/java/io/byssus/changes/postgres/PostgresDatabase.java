@@ -4,6 +4,7 @@ import io.byssus.changes.database.ChangeStream;
 import io.byssus.changes.database.Database;
 import io.byssus.changes.database.DatabaseCheck;
 import io.byssus.changes.database.TableReader;
+import io.byssus.changes.database.UnmatchedEntries;
 import io.byssus.runtime.certs.TrustedCertificates;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TableSelection;
@@ -20,6 +21,7 @@ import org.apache.kafka.connect.errors.ConnectException;
 
 /** A PostgreSQL database. Not thread-safe. */
 public final class PostgresDatabase implements Database {
+  private final Map<String, String> config;
   private final PostgresSettings settings;
   private final Catalog catalog;
   private final ReplicationSlot slot;
@@ -34,6 +36,7 @@ public final class PostgresDatabase implements Database {
 
   /** The database that a connector's configuration names, with secrets resolved. */
   public PostgresDatabase(Map<String, String> config) {
+    this.config = config;
     settings = new PostgresSettings(config);
     catalog = new Catalog(settings);
     slot = new ReplicationSlot(settings);
@@ -103,9 +106,15 @@ public final class PostgresDatabase implements Database {
       }
     }
     result.warnings().addAll(catalog.selection().unmatched(tables));
+    result.warnings().addAll(unmatchedEntries(result));
     if (tables.isEmpty()) {
       result.problems().add(DatabaseCheck.NO_TABLES);
     }
+  }
+
+  @Override
+  public List<String> unmatchedEntries(DatabaseCheck check) {
+    return UnmatchedEntries.of(catalog.selection().entries(), config, check);
   }
 
   @Override

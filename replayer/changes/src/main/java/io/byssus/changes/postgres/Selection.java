@@ -62,7 +62,7 @@ record Selection(TableSelection entries) {
     return !entries.leftOut().isEmpty() || !entries.masked().isEmpty();
   }
 
-  /** Returns a warning for each entry that matches nothing, and so is probably misspelt. */
+  /** Returns a warning for each entry of 'tables' that matches nothing. */
   List<String> unmatched(Collection<TableDefinition> found) {
     List<String> warnings = new ArrayList<>();
     for (String entry : entries.tables()) {
@@ -73,29 +73,7 @@ record Selection(TableSelection entries) {
                 .formatted(entry));
       }
     }
-    unmatched("leaveOutColumns", entries.leftOut(), found, warnings);
-    unmatched("maskColumns", entries.masked(), found, warnings);
     return warnings;
-  }
-
-  private static void unmatched(
-      String field, List<String> entries, Collection<TableDefinition> found, List<String> out) {
-    for (String entry : entries) {
-      if (found.stream().noneMatch(table -> matchesColumn(entry, table))) {
-        out.add(
-            ("'%s' has %s, which matched no column when capture started; check the spelling,"
-                    + " because otherwise the values that you meant to hide are captured")
-                .formatted(field, entry));
-      }
-    }
-  }
-
-  private static boolean matchesColumn(String entry, TableDefinition table) {
-    return table.columns().stream().anyMatch(c -> matches(List.of(entry), table.name(), c.name()));
-  }
-
-  private static boolean matches(List<String> patterns, TableName table, String column) {
-    return new TablePatterns(patterns).matchColumn(table, column);
   }
 
   private static boolean matches(String pattern, TableName table) {

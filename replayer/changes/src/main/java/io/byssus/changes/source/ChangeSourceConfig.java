@@ -7,6 +7,7 @@ import io.byssus.changes.database.Database;
 import io.byssus.changes.database.DatabaseCheck;
 import io.byssus.changes.database.SnapshotRate;
 import io.byssus.changes.database.SourceDriver;
+import io.byssus.changes.database.UnmatchedEntries;
 import io.byssus.changes.dynamodb.DynamoDbDriver;
 import io.byssus.changes.namespace.NamespaceDriver;
 import io.byssus.changes.postgres.PostgresDriver;
@@ -90,6 +91,9 @@ public final class ChangeSourceConfig {
     if (spec.snapshotRowsPerSecond() > 0) {
       config.put(SNAPSHOT_RATE, String.valueOf(spec.snapshotRowsPerSecond()));
     }
+    if (!spec.optionalColumns().isEmpty()) {
+      config.put(UnmatchedEntries.OPTIONAL, UnmatchedEntries.encode(spec.optionalColumns()));
+    }
     clients.forEach((name, text) -> config.put(KAFKA + name, text));
     config.putAll(driver(spec).settings(spec, identity, secrets, clients));
     return config;
@@ -140,6 +144,13 @@ public final class ChangeSourceConfig {
                 new ConnectException(
                     "this replayer cannot capture " + origin + "; upgrade all replayers"))
         .database(config);
+  }
+
+  /** The database of a source without a generation, which can only be checked. */
+  static Database database(String source, ChangeSourceSpec spec, UnaryOperator<String> secrets) {
+    // No generation has the number 0, so a check finds no publication to update. It does not use
+    // Kafka.
+    return database(of(ChangeTopics.of("byssus", source, 0), spec, new KafkaClients(""), secrets));
   }
 
   /** The settings of the Kafka clients in a connector's configuration. */
@@ -193,9 +204,6 @@ public final class ChangeSourceConfig {
   /** Checks a source's server and tables as capture does at its start, without changing them. */
   public static DatabaseCheck check(
       String source, ChangeSourceSpec spec, UnaryOperator<String> secrets) {
-    // No generation has the number 0, so the check finds no publication to update. It does not use
-    // Kafka.
-    return database(of(ChangeTopics.of("byssus", source, 0), spec, new KafkaClients(""), secrets))
-        .check();
+    return database(source, spec, secrets).check();
   }
 }

@@ -151,6 +151,10 @@ public final class ChangeSourceTask extends SourceTask {
         stored == null || stored.containsKey(SNAPSHOT)
             ? database.problems()
             : database.serverProblems();
+    if (problems.isEmpty() && stored == null) {
+      // Only before the first record, because a migration may drop a hidden column later.
+      problems = server.unmatchedEntries(database);
+    }
     if (!problems.isEmpty()) {
       throw new ConnectException(String.join("; ", problems));
     }

@@ -69,17 +69,18 @@ public final class DynamoDbCapture implements AutoCloseable {
 
   /** A source that masks each attribute {@code secret} and leaves out {@code photo}. */
   public static ChangeSourceSpec spec(DynamoDbServer server, String... tables) {
-    return new ChangeSourceSpec(
-        new DynamoDbOrigin(
-            DynamoDbServer.REGION,
-            Optional.of(server.endpoint()),
-            Optional.empty(),
-            Optional.of(KEY),
-            Duration.ofMillis(server instanceof FakeDynamoDb ? 1 : 40)),
-        List.of(tables),
-        List.of("dynamodb.*.photo"),
-        List.of("dynamodb.*.SECRET"),
-        2);
+    return Capture.withOptionalColumns(
+        new ChangeSourceSpec(
+            new DynamoDbOrigin(
+                DynamoDbServer.REGION,
+                Optional.of(server.endpoint()),
+                Optional.empty(),
+                Optional.of(KEY),
+                Duration.ofMillis(server instanceof FakeDynamoDb ? 1 : 40)),
+            List.of(tables),
+            List.of("dynamodb.*.photo"),
+            List.of("dynamodb.*.SECRET"),
+            2));
   }
 
   void poll() throws InterruptedException, IOException {

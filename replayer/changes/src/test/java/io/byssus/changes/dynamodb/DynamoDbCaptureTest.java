@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.dynamodb.DynamoDbOrigin;
+import io.byssus.tables.origin.Origin;
 import io.byssus.testkit.Seed;
 import io.byssus.testkit.dynamodb.DynamoDbServer;
 import io.byssus.testkit.dynamodb.FakeDynamoDb;
@@ -363,6 +364,29 @@ class DynamoDbCaptureTest {
     assertFailure("dynamodb.items.secret is part of the primary key");
   }
 
+  @Test
+  void aMaskMustMatchAnAttributeOnlyWhenAGenerationStarts() throws Exception {
+    Origin origin = DynamoDbCapture.spec(server).origin();
+    put(1, "a");
+    server.put("items", "{\"id\":{\"N\":\"2\"},\"token\":{\"S\":\"hidden\"}}");
+    List<String> tables = List.of("dynamodb.items");
+    for (String entry : List.of("dynamodb.itmes.token", "dynamodb.items.tokne")) {
+      source.close();
+      source =
+          new DynamoDbCapture(new ChangeSourceSpec(origin, tables, List.of(), List.of(entry), 2));
+      assertFailure("'maskColumns' has " + entry + ", which matched no attribute");
+    }
+    source.close();
+    List<String> masked = List.of("dynamodb.items.TOKEN");
+    source = new DynamoDbCapture(new ChangeSourceSpec(origin, tables, List.of(), masked, 2));
+    source.until(() -> source.snapshots("items") == 1);
+    assertTrue(source.mirror("items").toString().contains("\"token\":\"***\""));
+
+    source.capture.stopTask();
+    put(2, "b");
+    awaitValues("a", "b");
+  }
+
   private String assertFailure(String expected) {
     String message =
         assertThrows(ConnectException.class, () -> source.until(() -> false)).getMessage();
@@ -384,14 +408,12 @@ class DynamoDbCaptureTest {
     source.close();
     source =
         new DynamoDbCapture(
-            new ChangeSourceSpec(
-                origin, List.of("dynamodb.items"), List.of(), List.of("dynamodb.itmes.v"), 2));
+            new ChangeSourceSpec(origin, List.of("dynamodb.items"), List.of(), List.of(), 2));
     System.setProperty("aws.accessKeyId", DynamoDbServer.ACCESS_KEY);
     System.setProperty("aws.secretAccessKey", DynamoDbServer.SECRET_KEY);
     try {
       load();
       assertEquals(0, server.requests("ListTables"));
-      assertTrue(source.capture.parts().get(0).getWarnings(0).contains("dynamodb.itmes.v"));
     } finally {
       source.capture.stopTask();
       System.clearProperty("aws.accessKeyId");

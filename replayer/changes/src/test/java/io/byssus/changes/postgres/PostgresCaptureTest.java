@@ -232,9 +232,17 @@ class PostgresCaptureTest {
         "CREATE TABLE users (id int PRIMARY KEY, n int, secret text, photo text, pin int)",
         "ALTER TABLE users REPLICA IDENTITY FULL",
         "INSERT INTO users VALUES (1, 0, 'hidden' || noise(1, 300), 'hidden', 1234)");
+    try (var mirrors = hiding(List.of("*.*.photo"), List.of("*.users.secert"))) {
+      mirrors.poll();
+      assertTrue(mirrors.failures.get(0).contains("did you mean *.users.secret?"));
+      assertEquals(List.of(), mirrors.records);
+    }
+    server.execute("ALTER TABLE users ADD dropped text");
     try (var mirrors =
-        hiding(List.of("*.*.photo", "*.*.typo"), List.of("*.users.SECRET", "*.*.pin"))) {
+        hiding(List.of("*.*.photo", "*.*.dropped"), List.of("*.users.SECRET", "*.*.pin"))) {
       mirrors.untilEquals(1, () -> mirrors.rows("public.users").size());
+      mirrors.capture.stopTask();
+      server.execute("ALTER TABLE users DROP dropped");
       server.execute("UPDATE users SET n = 1", "INSERT INTO users VALUES (2, 0, NULL, 'hidden')");
       mirrors.untilEquals(
           List.of(
@@ -243,7 +251,7 @@ class PostgresCaptureTest {
           () -> mirrors.rows("public.users"));
       mirrors.assertVerified("public.users");
       assertFalse(mirrors.records.toString().contains("hidden"));
-      assertTrue(mirrors.capture.parts().get(0).getWarnings(0).contains("*.*.typo"));
+      assertTrue(mirrors.capture.parts().get(0).getWarnings(0).contains("*.*.dropped"));
     }
     try (var mirrors = hiding(List.of(), List.of("*.*.id"))) {
       mirrors.poll();

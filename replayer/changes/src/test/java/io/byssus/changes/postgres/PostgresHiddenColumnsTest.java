@@ -37,7 +37,8 @@ class PostgresHiddenColumnsTest {
               List.of(USERS + ".passport"),
               List.of(USERS + ".hash"),
               2,
-              0);
+              0,
+              List.of());
       try (var mirrors = new Mirrors(spec)) {
         awaitUser(mirrors, "Ada");
         shadowTablesAreSkipped(server, mirrors);

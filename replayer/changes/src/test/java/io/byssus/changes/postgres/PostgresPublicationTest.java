@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.changes.source.Capture;
 import io.byssus.changes.source.SentProbe;
 import io.byssus.clustermap.Threads;
 import io.byssus.databases.PostgresProcess;
@@ -73,7 +74,9 @@ class PostgresPublicationTest {
             Optional.empty(),
             Optional.of(publication));
     return new Mirrors(
-        new ChangeSourceSpec(origin, List.of(schema + ".*"), List.of("*.*.secret"), List.of(), 2));
+        Capture.withOptionalColumns(
+            new ChangeSourceSpec(
+                origin, List.of(schema + ".*"), List.of("*.*.secret"), List.of(), 2)));
   }
 
   @Test

@@ -372,12 +372,13 @@ class PostgresSchemaTest {
   private static Mirrors withoutPhotos(String tables) throws Exception {
     String schema = tables.substring(0, tables.indexOf('.'));
     var spec =
-        new ChangeSourceSpec(
-            Mirrors.origin(server.port()),
-            List.of(tables, schema + ".marker*"),
-            List.of("*.*.photo"),
-            List.of(),
-            2);
+        Capture.withOptionalColumns(
+            new ChangeSourceSpec(
+                Mirrors.origin(server.port()),
+                List.of(tables, schema + ".marker*"),
+                List.of("*.*.photo"),
+                List.of(),
+                2));
     var mirrors = new Mirrors(spec).awaitReady();
     awaitObservation(mirrors, schema);
     return mirrors;

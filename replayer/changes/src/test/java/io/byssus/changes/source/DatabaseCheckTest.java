@@ -3,6 +3,7 @@ package io.byssus.changes.source;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.changes.database.Database;
 import io.byssus.changes.database.DatabaseCheck;
 import io.byssus.mariadb.DatabaseServer;
 import io.byssus.mariadb.EmbeddedMariaDb;
@@ -154,6 +155,21 @@ class DatabaseCheckTest {
             "'leaveOutColumns' has typos.users.snn",
             "'maskColumns' has typos.users.pasword_hash"),
         check.warnings().stream().map(w -> w.substring(0, w.indexOf(", which matched"))).toList());
+  }
+
+  @Test
+  void anEntryOfAnUnreadableTableIsAcceptedOnlyIfItIsOptional() {
+    database.execute("CREATE DATABASE busy", "CREATE TABLE busy.t(id INT PRIMARY KEY, ssn TEXT)");
+    ChangeSourceSpec all = Capture.spec(database.port(), "busy.*");
+    var spec =
+        new ChangeSourceSpec(all.origin(), all.tables(), List.of("busy.t.snn"), List.of(), 1);
+    Database server = ChangeSourceConfig.database(config(spec));
+    DatabaseCheck check = server.check();
+    // The result of a check that could not read the table's definition.
+    check.columns().clear();
+    assertTrue(server.unmatchedEntries(check).get(0).contains("columns of busy.t cannot be read"));
+    Database marked = ChangeSourceConfig.database(config(Capture.withOptionalColumns(spec)));
+    assertEquals(List.of(), marked.unmatchedEntries(marked.check()));
   }
 
   @Test

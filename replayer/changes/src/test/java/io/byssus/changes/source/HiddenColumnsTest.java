@@ -2,6 +2,7 @@ package io.byssus.changes.source;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.mariadb.DatabaseServer;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
+import org.apache.kafka.connect.errors.ConnectException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -147,6 +149,25 @@ class HiddenColumnsTest {
     migrateInShadow("DROP name, CHANGE hash name TEXT", "id, hash");
     await(List.of("users"), this::withheld);
     await(Map.of(), () -> mirror("users"));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void onlyANewGenerationIsStoppedByAnEntryThatMatchesNothing(Engine engine) throws Exception {
+    start(engine, "stale");
+    execute("ALTER TABLE users DROP passport", "UPDATE users SET name = 'Bea'");
+    await(true, () -> mirror("users").toString().contains("Bea"));
+    capture.stopTask();
+    execute("UPDATE users SET name = 'Cy'");
+    await(true, () -> mirror("users").toString().contains("Cy"));
+    assertTrue(warnings().contains("has stale.users.passport, which matched no"), warnings());
+
+    capture.close();
+    execute("ALTER TABLE users ADD pasport TEXT", "UPDATE users SET pasport = 'SECRET-2'");
+    capture = Capture.of("stale-" + engine, 2, spec);
+    String refusal = assertThrows(ConnectException.class, capture::poll).getMessage();
+    assertTrue(refusal.contains("(did you mean stale.users.pasport?)"), refusal);
+    assertFalse(capture.hasTopic(new TableName(database, "users")));
   }
 
   @Test
@@ -292,7 +313,8 @@ class HiddenColumnsTest {
             List.of(name + ".users.passport", name + ".users.имя"),
             List.of(name + ".users.hash", name + ".users.GRÖßE"),
             3,
-            0);
+            0,
+            List.of(name + ".users.имя", name + ".users.GRÖßE"));
     capture = Capture.of(name + "-" + engine, spec);
     await(Map.of("1", ADA + "}"), () -> mirror("users"));
     await(true, capture::isReady);

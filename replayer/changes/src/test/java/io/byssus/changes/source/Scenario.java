@@ -57,8 +57,9 @@ final class Scenario implements AutoCloseable {
     capture =
         Capture.of(
             name.replace('_', '-'),
-            new ChangeSourceSpec(
-                all.origin(), all.tables(), patterns, List.of(), all.partitions()));
+            Capture.withOptionalColumns(
+                new ChangeSourceSpec(
+                    all.origin(), all.tables(), patterns, List.of(), all.partitions())));
     do {
       poll();
     } while (!capture.isReady());

@@ -135,7 +135,8 @@ public interface Family {
 
   /**
    * Compares a definition with its tables and computes a few results, without creating anything.
-   * Called in a replayer, within the caller's gRPC context, if {@link DefinitionKind#hasTrials}.
+   * Called in a replayer, within the caller's gRPC context, if {@link DefinitionKind#hasTrials} or
+   * {@link DefinitionKind#isCheckedBeforeApply}.
    *
    * @throws io.byssus.runtime.config.ConfigException if it does not fit its tables
    * @throws IOException if an input cannot be read
