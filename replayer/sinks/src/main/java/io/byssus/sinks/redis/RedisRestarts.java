@@ -1,19 +1,13 @@
 package io.byssus.sinks.redis;
 
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import redis.clients.jedis.RedisClient;
-import redis.clients.jedis.exceptions.JedisDataException;
+import java.util.Objects;
 
 /**
  * Detects that Redis may have lost acknowledged writes: it restarted from an older dump, a replica
- * took over, or it was flushed. A key in Redis names the server process that has received all
+ * took over, it evicted keys, or it was flushed. A key in Redis names the server process that has received all
  * writes since the last repair. For sinks without {@linkplain RedisTerms terms}. Thread-safe.
  */
 final class RedisRestarts {
-  private static final Pattern RUN_ID = Pattern.compile("run_id:(\\w+)");
-  private static final Pattern PREVIOUS_ID = Pattern.compile("master_replid2:(\\w+)");
-
   private final RedisServer redis;
   private final String key;
   private final Runnable repair;
@@ -37,7 +31,8 @@ final class RedisRestarts {
   @SuppressWarnings("deprecation") // Users' ACLs allow this command, but not its successor.
   void register() {
     if (!registered) {
-      redis.call(open -> open.setnx(key, runId(open)));
+      String server = runId(redis);
+      redis.call(open -> open.setnx(key, server));
       registered = true;
     }
   }
@@ -45,11 +40,16 @@ final class RedisRestarts {
   /** Runs the repair if it is needed. The key changes last, so a failed repair is repeated. */
   void check() {
     register();
-    String server = redis.call(RedisRestarts::runId);
+    String server = runId(redis);
+    String evicted = RedisEviction.count(redis);
+    String evictedKey = key + ":evicted";
     checkPromotion(repair);
-    if (!server.equals(redis.call(open -> open.get(key)))) {
+    String repaired = redis.call(open -> open.get(evictedKey));
+    if (!server.equals(redis.call(open -> open.get(key)))
+        || !evicted.equals(Objects.requireNonNullElse(repaired, RedisEviction.NONE))) {
       repair.run();
       redis.call(open -> open.set(key, server));
+      redis.call(open -> open.set(evictedKey, evicted));
     }
   }
 
@@ -59,8 +59,8 @@ final class RedisRestarts {
    */
   synchronized void checkPromotion(Runnable action) {
     // A promotion keeps the previous replication id here; Redis clears the field later.
-    String found = redis.call(open -> info(open, "replication", PREVIOUS_ID));
-    String server = redis.call(RedisRestarts::runId);
+    String found = redis.info("replication").getOrDefault("master_replid2", "");
+    String server = runId(redis);
     if (server.equals(seenServer) && !found.equals(seenId) && !found.matches("0*")) {
       action.run();
     }
@@ -69,17 +69,7 @@ final class RedisRestarts {
   }
 
   /** Identifies the process of the server. */
-  static String runId(RedisClient redis) {
-    return info(redis, "server", RUN_ID);
-  }
-
-  private static String info(RedisClient redis, String section, Pattern field) {
-    try {
-      Matcher id = field.matcher(redis.info(section));
-      return id.find() ? id.group(1) : "";
-    } catch (JedisDataException e) {
-      // The user may not run INFO. A missing key is still detected.
-      return "";
-    }
+  static String runId(RedisServer redis) {
+    return redis.info("server").getOrDefault("run_id", "");
   }
 }

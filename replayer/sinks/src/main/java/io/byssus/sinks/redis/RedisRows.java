@@ -130,6 +130,7 @@ final class RedisRows implements SinkTarget {
   }
 
   private Optional<RedisWriter> findWriter() {
+    requireNoEviction();
     Optional<Term> term = readTerm();
     if (!usesTerms) {
       restarts.register();
@@ -144,6 +145,16 @@ final class RedisRows implements SinkTarget {
         isOwn(term) ? term.map(own -> termless.inTerm(own.token())) : Optional.empty();
     writer = found;
     return found;
+  }
+
+  /** Without a writer, each later write repeats this check. */
+  private void requireNoEviction() {
+    try {
+      RedisEviction.requireDisabled(redis);
+    } catch (IllegalStateException e) {
+      writer = Optional.empty();
+      throw e;
+    }
   }
 
   private Optional<Term> readTerm() {
@@ -188,12 +199,13 @@ final class RedisRows implements SinkTarget {
   /** One round of {@link #serve}, which blocks. Returns what went wrong; empty if nothing. */
   String check(Set<TableName> complete) {
     try {
+      requireNoEviction();
       if (usesTerms) {
         restarts.checkPromotion(() -> claim(readTerm(), false));
       }
       Optional<Term> term = readTerm();
       if (usesTerms) {
-        boolean valid = isOwn(term) && term.orElseThrow().server().equals(terms.server());
+        boolean valid = isOwn(term) && terms.isIntact(term.orElseThrow());
         Optional<Term> now = valid ? term : claim(term, false);
         rewriting = isOwn(now) && !now.orElseThrow().complete();
         if (rewriting) {

@@ -1,5 +1,7 @@
 package io.byssus.sinks.redis;
 
+import java.util.stream.Collectors;
+import java.util.Map;
 import io.byssus.runtime.certs.TrustedCertificates;
 import io.byssus.runtime.net.ProbedSockets;
 import io.byssus.sinks.CacheInvalidation;
@@ -138,6 +140,25 @@ final class RedisServer implements CacheInvalidation.Cache {
       throw failure(
           e, isFromCluster(e) ? "; Redis Cluster is supported only with mode: invalidate" : "");
     }
+  }
+
+  HostAndPort address() {
+    return address;
+  }
+
+  /** The fields of a section of INFO; throws as {@link #call} does. */
+  Map<String, String> info(String section) {
+    String text;
+    try {
+      text = redis.info(section);
+    } catch (JedisException e) {
+      boolean denied = String.valueOf(e.getMessage()).matches("(?s)(NOPERM|ERR unknown command).*");
+      throw failure(e, denied ? "; allow INFO, which the sink needs to detect lost rows" : "");
+    }
+    return text.lines()
+        .map(line -> line.split(":", 2))
+        .filter(field -> field.length == 2)
+        .collect(Collectors.toMap(field -> field[0], field -> field[1], (first, later) -> first));
   }
 
   /** Connects and logs in, without a command that the user may lack the permission for. */

@@ -39,8 +39,9 @@ final class RedisTerms {
    * A term.
    *
    * @param server the process of Redis that has received all its writes
+   * @param evicted the {@link RedisEviction#count} when it began
    */
-  record Term(String token, int generation, String server, boolean complete) {}
+  record Term(String token, int generation, String server, boolean complete, String evicted) {}
 
   /**
    * Does not connect yet.
@@ -59,12 +60,12 @@ final class RedisTerms {
   /** The current term; empty if the sink never had one, or Redis has lost it. */
   Optional<Term> read() {
     List<String> found =
-        redis.call(open -> open.hmget(key, "token", "generation", "server", COMPLETE));
+        redis.call(open -> open.hmget(key, "token", "generation", "server", COMPLETE, "evicted"));
     return Optional.ofNullable(found.get(0))
         .map(
             token ->
                 new Term(
-                    token, Integer.parseInt(found.get(1)), found.get(2), "1".equals(found.get(3))));
+                    token, Integer.parseInt(found.get(1)), found.get(2), "1".equals(found.get(3)), Objects.requireNonNullElse(found.get(4), RedisEviction.NONE)));
   }
 
   /**
@@ -82,16 +83,19 @@ final class RedisTerms {
             "generation",
             String.valueOf(generation),
             "server",
-            server(),
+            RedisRestarts.runId(redis),
+            "evicted",
+            RedisEviction.count(redis),
             COMPLETE,
             complete ? "1" : "0");
     redis.call(open -> open.eval(CLAIM, List.of(key), arguments));
     return read();
   }
 
-  /** Identifies the process of Redis that is running now. */
-  String server() {
-    return redis.call(RedisRestarts::runId);
+  /** Whether Redis has neither restarted nor evicted a key since a term began. */
+  boolean isIntact(Term term) {
+    return term.server().equals(RedisRestarts.runId(redis))
+        && term.evicted().equals(RedisEviction.count(redis));
   }
 
   /** Raises a field of a term to a value; has no effect if the term has ended. */

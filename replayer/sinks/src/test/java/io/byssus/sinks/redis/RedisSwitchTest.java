@@ -1,5 +1,10 @@
 package io.byssus.sinks.redis;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -183,6 +188,37 @@ class RedisSwitchTest {
     generations.get(1).serve();
     assertNotEquals(token, direct.hget(term, "token"));
     generations.get(1).assertVisible();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void aServerThatBeginsToEvictIsRefusedAndLaterRepaired(int number) {
+    Topic topic = new Topic(number).put(1, "a").put(2, "b");
+    Generation generation = new Generation(number, topic, "a");
+    generation.serve();
+    generation.carry(0);
+    try (Jedis admin = new Jedis("127.0.0.1", server.port())) {
+      try {
+        admin.configSet("maxmemory-policy", "volatile-lru");
+        assertEquals("", generation.rows.check(Set.of()), "no limit, so no eviction");
+        // The expiry selects this row, so that the sink's own keys survive.
+        admin.expire("row:a1", 1_000);
+        admin.configSet("maxmemory", "1");
+        Awaitility.await().until(() -> !admin.exists("row:a1"));
+        admin.configSet("maxmemory", "1gb");
+        assertTrue(generation.rows.check(Set.of()).contains("maxmemory-policy volatile-lru"));
+        topic.put(3, "c");
+        assertThrows(CompletionException.class, () -> generation.carry(2));
+      } finally {
+        admin.configSet(Map.of("maxmemory", "0", "maxmemory-policy", "noeviction"));
+      }
+      generation.serve();
+      generation.carry(2);
+      generation.assertVisible();
+      generation.beforeWindow = Assertions::fail;
+      generation.serve();
+      admin.configResetStat();
+    }
   }
 
   @Test

@@ -1,5 +1,7 @@
 package io.byssus.sinks.redis;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -202,6 +204,20 @@ class RedisTargetTest implements SinkTargetContract {
         row.key(), new TableRecord.Deleted(row.key()), row.offset(), row.columns(), 0);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"allkeys-lru", "allkeys-random", "volatile-lru", "volatile-ttl"})
+  void onlyACacheMayEvict(String policy) throws Exception {
+    var options = List.of("--maxmemory", "1gb", "--maxmemory-policy", policy, "--rename-command", "CONFIG", "hidden");
+    try (RedisProcess evicting = RedisProcess.start(Program.REDIS.require(), anyPort -> options);
+        Jedis admin = new Jedis("127.0.0.1", evicting.port());
+        SinkTarget writing = target(evicting.port(), RedisSpec.Mode.WRITE, 1);
+        SinkTarget cache = target(evicting.port(), RedisSpec.Mode.INVALIDATE, 1)) {
+      assertTrue(failure(writing).contains("maxmemory-policy " + policy), failure(writing));
+      assertEquals(0, admin.dbSize());
+      assertEquals(List.of(), cache.write(PARTITION, new RowChanges(List.of(row("a", 0)))).join());
+    }
+  }
+
   @Test
   void connectionsUseResp2() {
     target.write(PARTITION, new RowChanges(List.of(row("a", 0)))).join();
@@ -352,10 +368,8 @@ class RedisTargetTest implements SinkTargetContract {
       assertEquals(3, repairs.get());
 
       client.aclSetUser("default", "-info");
-      var withoutInfo = new RedisRestarts(redis, "byssus:2", repair);
-      withoutInfo.check();
-      withoutInfo.check();
-      assertEquals(3, repairs.get());
+      assertTrue(rows.check(Set.of()).contains("allow INFO"));
+      assertTrue(failure(rows).contains("allow INFO"));
     }
   }
 
