@@ -253,7 +253,7 @@ paths:
       operationId: sendEvents
       summary: Write up to 1,000 events to a topic that a definition reads
       x-rpc: byssus.signals.v1.SignalService/SendEvents
-      parameters: [{name: topic, in: path, required: true, schema: *text}]
+      parameters: [{name: topic, in: path, required: true, schema: *text}, *idempotencyKey]
       requestBody:
         required: true
         content:

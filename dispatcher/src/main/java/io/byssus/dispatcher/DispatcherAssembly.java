@@ -279,6 +279,7 @@ final class DispatcherAssembly implements NodeRuntime.Assembly {
     PartUploads uploads = new PartUploads(map::current, quotas, channels::forScans, timer);
     List<BindableService> blocking = new ArrayList<>();
     families.forEach(family -> blocking.addAll(family.dispatcherServices(context)));
+    blocking.replaceAll(ClientHeaders::aroundEvents);
     blocking.addAll(
         List.of(
             admin,

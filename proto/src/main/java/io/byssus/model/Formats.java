@@ -104,6 +104,9 @@ public final class Formats {
   /** The first format in which change sources have {@code optionalColumns}. */
   public static final int OPTIONAL_COLUMNS = 6;
 
+  /** The first format whose replayers take the default id of an event from its header. */
+  public static final int KEYED_EVENTS = 6;
+
   /** The highest format that this release reads, and writes once the cluster has reached it. */
   public static final int HIGHEST = 6;
 

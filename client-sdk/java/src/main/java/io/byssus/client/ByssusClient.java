@@ -2,6 +2,8 @@ package io.byssus.client;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.byssus.proto.signals.v1.SendEventsRequest;
+import io.byssus.client.internal.admin.EventsCall;
 import io.byssus.client.calls.Calls;
 import io.byssus.client.calls.ClientSecurity;
 import io.byssus.client.calls.DispatcherClock;
@@ -360,6 +362,13 @@ public final class ByssusClient implements AutoCloseable {
     requireOpen();
     return AdminCall.of(calls, method, request)
         .run(defaults.requestId(), calls.now() + Durations.nanos(deadline));
+  }
+
+  /** Sends events within the write deadline. */
+  void send(SendEventsRequest events) {
+    requireOpen();
+    long deadline = calls.now() + Durations.nanos(defaults.writeDeadline());
+    EventsCall.run(calls, events, defaults.requestId(), deadline);
   }
 
   /** Returns an administrative change that must end within the deadline. */

@@ -254,7 +254,8 @@ public final class SignalsClient {
   }
 
   /**
-   * Writes events, for applications that do not speak Kafka. Returns when all are stored.
+   * Writes events, for applications that do not speak Kafka. Returns when all are stored. The
+   * client's own retries do not count an event twice.
    *
    * @param topic one that a definition reads; it is created where there is none
    * @param events 1 to 1,000 JSON objects. They may be sent again after a failure: give them ids by
@@ -262,9 +263,7 @@ public final class SignalsClient {
    * @throws InvalidRequestException where no definition reads the topic
    */
   public void send(String topic, List<String> events) {
-    client.call(
-        client.defaults().writeDeadline(),
-        SignalServiceGrpc.getSendEventsMethod(),
+    client.send(
         SendEventsRequest.newBuilder().setTopic(topic).addAllEvents(events).build());
   }
 

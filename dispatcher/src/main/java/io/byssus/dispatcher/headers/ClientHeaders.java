@@ -1,5 +1,7 @@
 package io.byssus.dispatcher.headers;
 
+import io.byssus.proto.signals.v1.SignalServiceGrpc;
+import io.byssus.definitions.family.DispatcherContext;
 import com.google.common.base.Splitter;
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.dispatcher.writes.IdempotencyKey;
@@ -27,7 +29,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Applies and confirms the session tokens and idempotency keys of the key-value service's calls.
+ * Applies and confirms the session tokens and idempotency keys of the key-value service's calls, and the idempotency keys of events.
  */
 public final class ClientHeaders implements ServerInterceptor {
   private static final Set<String> WRITES =
@@ -39,6 +41,7 @@ public final class ClientHeaders implements ServerInterceptor {
           .map(MethodDescriptor::getFullMethodName)
           .collect(Collectors.toUnmodifiableSet());
 
+  private static final String SEND_EVENTS = SignalServiceGrpc.getSendEventsMethod().getFullMethodName();
   private static final Splitter TOKENS = Splitter.on(',').trimResults().omitEmptyStrings();
 
   private final Supplier<ClusterImage> map;
@@ -50,6 +53,30 @@ public final class ClientHeaders implements ServerInterceptor {
   /** Returns the key-value service with support for both headers. */
   public static BindableService around(BindableService kv, Supplier<ClusterImage> map) {
     return () -> ServerInterceptors.intercept(kv, new ClientHeaders(map));
+  }
+
+  /** Returns a family's service, with support for idempotency keys if it accepts events. */
+  public static BindableService aroundEvents(BindableService service) {
+    return () -> ServerInterceptors.intercept(service, ClientHeaders::interceptEvents);
+  }
+
+  private static <Q, R> ServerCall.Listener<Q> interceptEvents(
+      ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+    String key = headers.get(CallHeaders.IDEMPOTENCY_KEY);
+    if (key == null || !call.getMethodDescriptor().getFullMethodName().equals(SEND_EVENTS)) {
+      return next.startCall(call, headers);
+    }
+    IdempotencyKey.check(key);
+    var confirming =
+        new SimpleForwardingServerCall<>(call) {
+          @Override
+          public void sendHeaders(Metadata response) {
+            response.put(CallHeaders.IDEMPOTENCY_KEY, key);
+            super.sendHeaders(response);
+          }
+        };
+    Context context = Context.current().withValue(DispatcherContext.EVENTS_KEY, key);
+    return Contexts.interceptCall(context, confirming, headers, next);
   }
 
   @Override

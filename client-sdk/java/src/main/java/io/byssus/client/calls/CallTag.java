@@ -10,8 +10,19 @@ import java.util.Locale;
  *
  * @param requestId the same in every attempt
  * @param criticality when the call is refused by a process that is overloaded
+ * @param idempotencyKey empty if the call has none
  */
-public record CallTag(String requestId, Criticality criticality) {
+public record CallTag(String requestId, Criticality criticality, String idempotencyKey) {
+  /** Of a call without an idempotency key. */
+  public CallTag(String requestId, Criticality criticality) {
+    this(requestId, criticality, "");
+  }
+
+  /** The same tag with an idempotency key. */
+  public CallTag withIdempotencyKey(String key) {
+    return new CallTag(requestId, criticality, key);
+  }
+
   /** Of a call as critical as calls are. */
   public static CallTag of(String requestId) {
     return new CallTag(requestId, Criticality.CRITICALITY_UNSPECIFIED);
@@ -23,6 +34,9 @@ public record CallTag(String requestId, Criticality criticality) {
     headers.put(CallHeaders.REQUEST_ID, requestId);
     if (criticality == Criticality.SHEDDABLE || criticality == Criticality.CRITICAL) {
       headers.put(CallHeaders.CRITICALITY, criticality.name().toLowerCase(Locale.ROOT));
+    }
+    if (!idempotencyKey.isEmpty()) {
+      headers.put(CallHeaders.IDEMPOTENCY_KEY, idempotencyKey);
     }
     return headers;
   }

@@ -61,7 +61,10 @@ final class OtherClientsTest {
       --- {apiVersion: byssus/v1, kind: View, metadata: {name: cards}, spec: {from: people, partitions: 1,
         table: namespace.people, indexes: [{name: ages, by: city, orderBy: {age: number}}]}}
       --- {apiVersion: byssus/v1, kind: Signal, metadata: {name: taps}, spec: {topic: taps, id: event.id, partitions: 1}}
-      --- {apiVersion: byssus/v1, kind: Signal, metadata: {name: idle}, spec: {topic: idle, partitions: 1}}
+      --- {apiVersion: byssus/v1, kind: Signal, metadata: {name: idle},
+        spec: {topic: idle, time: kafka.timestamp, partitions: 1}}
+      --- {apiVersion: byssus/v1, kind: Aggregate, metadata: {name: keyless},
+        spec: {topic: taps, over: [1d], partitions: 1}}
       --- {apiVersion: byssus/v1, kind: Aggregate, metadata: {name: counts},
         spec: {topic: taps, id: event.id, over: [1d], partitions: 1}}
       --- {apiVersion: byssus/v1, kind: View, metadata: {name: stopped}, spec: {from: people, partitions: 1,
@@ -250,6 +253,24 @@ final class OtherClientsTest {
                     json("/v1/aggregates?names=counts&keys=plain")
                         .at("/results/0/values/count_1d")
                         .asInt()));
+  }
+
+  @Test
+  void eventsThatAreSentAgainWithTheirKeyCountOnce() throws Exception {
+    String post = "POST /v1/topics/taps/events";
+    String event = "{\"user\": \"again\", \"id\": 1, \"time\": " + Instant.now().toEpochMilli() + "}";
+    for (String key : List.of("first", "first", "second", "first")) {
+      var stored = send(204, post, event + "\n" + event, "Idempotency-Key", key);
+      assertEquals(key, header(stored, "Idempotency-Key"));
+    }
+    client.signals().send("taps", List.of(event));
+    assertEquals(
+        5,
+        json("/v1/aggregates?names=keyless&keys=again&after=now")
+            .at("/results/0/values/count_1d")
+            .asInt());
+    String refusal = send(501, "POST /v1/topics/idle/events", event, "Idempotency-Key", "k").body();
+    assertTrue(refusal.contains("kafka.timestamp"), refusal);
   }
 
   @Test

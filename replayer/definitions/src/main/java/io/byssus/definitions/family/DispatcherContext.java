@@ -1,5 +1,6 @@
 package io.byssus.definitions.family;
 
+import io.grpc.Context;
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.clustermap.ControlPlaneClient;
 import io.byssus.proto.internal.v1.Cluster;
@@ -28,6 +29,9 @@ public record DispatcherContext(
     MeterRegistry metrics,
     NodeRuntime node,
     Map<Class<?>, AutoCloseable> streamHosts) {
+  /** The validated idempotency key of the current call to {@code SendEvents}; null without one. */
+  public static final Context.Key<String> EVENTS_KEY = Context.key("events-idempotency-key");
+
 
   /**
    * Returns the dispatcher's only instance of a type that hosts server streams, creating it on

@@ -1,5 +1,8 @@
 package io.byssus.signals.service;
 
+import io.byssus.signals.spec.KeyedEvents;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.runtime.kafka.KafkaClients;
@@ -53,17 +56,23 @@ final class EventSender implements AutoCloseable {
   /**
    * Writes events; returns when all are stored.
    *
+   * @param key the idempotency key from which the events get their default ids
    * @throws ByssusException INVALID_REQUEST if no definition reads the topic, or the topic refuses
    *     an event; LOG_UNAVAILABLE if Kafka fails. Some events may be stored after a refusal or a
    *     failure.
    */
-  void send(String topic, List<byte[]> events) throws InterruptedException {
+  void send(String topic, List<byte[]> events, Optional<String> key) throws InterruptedException {
     KafkaProducer<byte[], byte[]> open = null;
     try {
       open = open(topic);
       List<Future<RecordMetadata>> sent = new ArrayList<>();
-      for (byte[] event : events) {
-        sent.add(open.send(new ProducerRecord<>(topic, event)));
+      List<String> ids = key.map(text -> KeyedEvents.ids(text, events)).orElse(List.of());
+      for (int i = 0; i < events.size(); i++) {
+        var record = new ProducerRecord<byte[], byte[]>(topic, events.get(i));
+        if (key.isPresent()) {
+          record.headers().add(KeyedEvents.HEADER, ids.get(i).getBytes(StandardCharsets.UTF_8));
+        }
+        sent.add(open.send(record));
       }
       for (Future<RecordMetadata> one : sent) {
         // The producer's own thread enforces its timeouts, so they do not expire if that has died.
@@ -99,7 +108,7 @@ final class EventSender implements AutoCloseable {
         ErrorCode.LOG_UNAVAILABLE,
         "not all events were stored: "
             + reason
-            + "; send them again with the same ids, so that duplicates are detected",
+            + "; send them again with the same idempotency key or ids, so that duplicates are detected",
         cause);
   }
 

@@ -1,5 +1,8 @@
 package io.byssus.signals.service;
 
+import io.byssus.signals.spec.KeyedEvents;
+import io.byssus.expressions.CelExpression;
+import java.util.function.Predicate;
 import io.byssus.clustermap.ControlPlaneClient;
 import io.byssus.clustermap.Pages;
 import io.byssus.definitions.CopiedTopic;
@@ -45,6 +48,14 @@ public final class EventTopics {
         spec -> spec.topics().stream().filter(name -> CopiedTopic.parse(name).isEmpty()).toList());
   }
 
+  /** The topics with a reader that {@link KeyedEvents#countsCopies}; throws as {@link #find()}. */
+  Set<String> findCountingCopies() {
+    // This runs every few seconds, so it parses only the texts that can match.
+    return find(
+        yaml -> yaml.contains(CelExpression.KAFKA),
+        spec -> spec.topics().stream().filter(t -> KeyedEvents.countsCopies(spec, t)).toList());
+  }
+
   /** Throws INVALID_REQUEST unless callers may send events to the topic. */
   void checkWritable(String clusterName, String topic) {
     // Earlier releases accepted definitions that read such topics.
@@ -81,25 +92,22 @@ public final class EventTopics {
   }
 
   private Set<String> find(Function<EventSpec, List<String>> names) {
+    return find(yaml -> true, names);
+  }
+
+  private Set<String> find(Predicate<String> texts, Function<EventSpec, List<String>> names) {
     Set<String> topics = new HashSet<>();
     for (DefinitionKind<? extends EventSpec> kind : KINDS) {
       var first = ListStoredDefinitionsRequest.newBuilder().setKind(kind.name()).build();
       for (var page : Pages.all(first, request -> StoredGenerations.page(controlPlane, request))) {
-        page.getDefinitionsList().forEach(definition -> add(topics, kind, definition, names));
+        page.getDefinitionsList().stream()
+            .flatMap(definition -> definition.getGenerationsList().stream())
+            .filter(generation -> generation.getState() != GenerationState.REMOVING)
+            .map(Generation::getYaml)
+            .filter(texts)
+            .forEach(yaml -> topics.addAll(names.apply(Definitions.readStored(yaml, kind))));
       }
     }
     return topics;
-  }
-
-  private static void add(
-      Set<String> topics,
-      DefinitionKind<? extends EventSpec> kind,
-      StoredDefinition definition,
-      Function<EventSpec, List<String>> names) {
-    for (Generation generation : definition.getGenerationsList()) {
-      if (generation.getState() != GenerationState.REMOVING) {
-        topics.addAll(names.apply(Definitions.readStored(generation.getYaml(), kind)));
-      }
-    }
   }
 }

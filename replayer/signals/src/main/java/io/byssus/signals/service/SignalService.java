@@ -1,5 +1,6 @@
 package io.byssus.signals.service;
 
+import io.byssus.definitions.family.DispatcherContext;
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.clustermap.ControlPlaneClient;
 import io.byssus.clustermap.Threads;
@@ -60,6 +61,7 @@ public final class SignalService implements BindableService, AutoCloseable {
   private final CurrentResults current;
   private final AggregateValues values;
   private final EventSender sender;
+  private final KeyCheck keys;
   private final ForgetRequestWriter forgetRequests;
   private final ExecutorService slowWork = Threads.pool("signal-reads", SLOW_THREADS, MAX_QUEUED);
 
@@ -81,6 +83,7 @@ public final class SignalService implements BindableService, AutoCloseable {
         new AggregateValues(
             reads, map, page -> StoredGenerations.page(controlPlane, page), Clock.systemUTC());
     var topics = new EventTopics(controlPlane);
+    this.keys = new KeyCheck(topics::findCountingCopies, System::nanoTime);
     this.sender =
         new EventSender(
             kafka,
@@ -175,8 +178,12 @@ public final class SignalService implements BindableService, AutoCloseable {
       events.add(event);
     }
     fields.finish();
+    Optional<String> key = Optional.ofNullable(DispatcherContext.EVENTS_KEY.get());
+    if (key.isPresent()) {
+      keys.require(request.getTopic(), map.get().format());
+    }
     try {
-      sender.send(request.getTopic(), events);
+      sender.send(request.getTopic(), events, key);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ByssusException(ErrorCode.SHUTTING_DOWN, "this dispatcher is stopping", e);

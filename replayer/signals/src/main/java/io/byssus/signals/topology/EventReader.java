@@ -1,5 +1,6 @@
 package io.byssus.signals.topology;
 
+import io.byssus.signals.spec.KeyedEvents;
 import com.google.protobuf.NullValue;
 import io.byssus.client.signals.EventFunction;
 import io.byssus.definitions.family.Plugins;
@@ -217,7 +218,7 @@ final class EventReader {
       Record<byte[], byte[]> record, Optional<RecordMetadata> place, boolean fromFile) {
     return fromFile
         ? new String(record.key(), StandardCharsets.UTF_8)
-        : place.map(at -> at.partition() + "-" + at.offset()).orElse("");
+        : KeyedEvents.id(record.headers()).or(() -> place.map(at -> at.partition() + "-" + at.offset())).orElse("");
   }
 
   private static List<Map<String, Object>> apply(EventFunction function, Map<String, Object> event)

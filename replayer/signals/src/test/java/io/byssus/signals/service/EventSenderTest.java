@@ -1,5 +1,6 @@
 package io.byssus.signals.service;
 
+import java.util.Optional;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -50,11 +51,11 @@ final class EventSenderTest {
   void aDeletedTopicIsCreatedAgainAfterOneFailure() throws Exception {
     try (Topics topics = kafka.topics("test");
         var sender = new EventSender(kafka, () -> "test", topic -> {}, Duration.ofSeconds(5))) {
-      sender.send("taps", EVENTS);
+      sender.send("taps", EVENTS, Optional.empty());
       topics.delete("taps"::equals);
-      var failure = assertThrows(ByssusException.class, () -> sender.send("taps", EVENTS));
+      var failure = assertThrows(ByssusException.class, () -> sender.send("taps", EVENTS, Optional.empty()));
       assertEquals(ErrorCode.LOG_UNAVAILABLE, failure.code());
-      sender.send("taps", EVENTS);
+      sender.send("taps", EVENTS, Optional.empty());
       assertEquals(
           EVENTS.size(),
           topics.ends(topics.partitions("taps")).values().stream().mapToLong(end -> end).sum());
@@ -71,7 +72,7 @@ final class EventSenderTest {
       topics.create(value, 1, Map.of(setting, value));
       var failure =
           assertThrows(
-              ByssusException.class, () -> sender.send(value, List.of(new byte[1], large)));
+              ByssusException.class, () -> sender.send(value, List.of(new byte[1], large), Optional.empty()));
       assertEquals(ErrorCode.INVALID_REQUEST, failure.code(), failure::getMessage);
     }
   }

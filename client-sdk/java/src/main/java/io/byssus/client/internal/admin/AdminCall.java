@@ -1,5 +1,6 @@
 package io.byssus.client.internal.admin;
 
+import java.util.function.Predicate;
 import io.byssus.client.ByssusClientException;
 import io.byssus.client.calls.CallFailure;
 import io.byssus.client.calls.CallTag;
@@ -33,15 +34,20 @@ public record AdminCall<Q, R>(
    * @throws ByssusClientException where there is none
    */
   public R run(String requestId, long deadline) {
+    return run(CallTag.of(requestId), deadline, failure -> true);
+  }
+
+  /** As {@link #run(String, long)}, if {@code mayRepeat} also accepts each retryable failure. */
+  R run(CallTag tag, long deadline, Predicate<CallFailure> mayRepeat) {
     CompletableFuture<R> result = new CompletableFuture<>();
     RetriedCall<Q, R> call =
         new RetriedCall<>(
             calls.withPatientAttempts(),
             method,
             () -> request,
-            CallTag.of(requestId),
+            tag,
             deadline,
-            this::retryable,
+            failure -> retryable(failure) && mayRepeat.test(failure),
             new RetriedCall.Outcome<>() {
               @Override
               public void answered(R answer) {
@@ -50,7 +56,7 @@ public record AdminCall<Q, R>(
 
               @Override
               public void failed(CallFailure failure) {
-                result.completeExceptionally(Failures.read(failure, requestId));
+                result.completeExceptionally(Failures.read(failure, tag.requestId()));
               }
             });
     Cancellations.passOn(result, call);
