@@ -263,8 +263,7 @@ public final class SignalsClient {
    * @throws InvalidRequestException where no definition reads the topic
    */
   public void send(String topic, List<String> events) {
-    client.send(
-        SendEventsRequest.newBuilder().setTopic(topic).addAllEvents(events).build());
+    client.send(SendEventsRequest.newBuilder().setTopic(topic).addAllEvents(events).build());
   }
 
   /**

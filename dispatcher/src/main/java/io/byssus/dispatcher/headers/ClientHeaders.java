@@ -1,9 +1,8 @@
 package io.byssus.dispatcher.headers;
 
-import io.byssus.proto.signals.v1.SignalServiceGrpc;
-import io.byssus.definitions.family.DispatcherContext;
 import com.google.common.base.Splitter;
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.definitions.family.DispatcherContext;
 import io.byssus.dispatcher.writes.IdempotencyKey;
 import io.byssus.model.ByssusException;
 import io.byssus.model.CallHeaders;
@@ -11,6 +10,7 @@ import io.byssus.model.ErrorCode;
 import io.byssus.model.Formats;
 import io.byssus.proto.kv.v1.KvServiceGrpc;
 import io.byssus.proto.kv.v1.WriteResponse;
+import io.byssus.proto.signals.v1.SignalServiceGrpc;
 import io.grpc.BindableService;
 import io.grpc.Context;
 import io.grpc.Contexts;
@@ -29,7 +29,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Applies and confirms the session tokens and idempotency keys of the key-value service's calls, and the idempotency keys of events.
+ * Applies and confirms the session tokens and idempotency keys of the key-value service's calls,
+ * and the idempotency keys of events.
  */
 public final class ClientHeaders implements ServerInterceptor {
   private static final Set<String> WRITES =
@@ -41,7 +42,8 @@ public final class ClientHeaders implements ServerInterceptor {
           .map(MethodDescriptor::getFullMethodName)
           .collect(Collectors.toUnmodifiableSet());
 
-  private static final String SEND_EVENTS = SignalServiceGrpc.getSendEventsMethod().getFullMethodName();
+  private static final String SEND_EVENTS =
+      SignalServiceGrpc.getSendEventsMethod().getFullMethodName();
   private static final Splitter TOKENS = Splitter.on(',').trimResults().omitEmptyStrings();
 
   private final Supplier<ClusterImage> map;

@@ -102,15 +102,22 @@ final class RollingUpgradeTest {
   }
 
   @Test
-  @Tag("faults")
-  void everyUpgradeAlsoHoldsUnderWritersThatNeverPause(@TempDir Path third, @TempDir Path fourth)
+  void backupsAndIdempotencyKeysContinueDuringAnUpgradeFromRelease5(@TempDir Path store)
       throws Exception {
+    runWithBackups("e542dc98", 5, store, (cluster, operator) -> assertIncrementCountsOnce(cluster));
+  }
+
+  @Test
+  @Tag("faults")
+  void everyUpgradeAlsoHoldsUnderWritersThatNeverPause(
+      @TempDir Path third, @TempDir Path fourth, @TempDir Path fifth) throws Exception {
     writePause = Duration.ZERO;
     ownProcess = node -> true;
     oneAtATime = true;
     nothingIsLostAndThereIsAWayBackUntilTheUpgradeFromRelease1IsFinished();
     backupsAndTrimmingContinueDuringAnUpgradeFromRelease3(third);
     backupsAndIdempotencyKeysContinueDuringAnUpgradeFromRelease4(fourth);
+    backupsAndIdempotencyKeysContinueDuringAnUpgradeFromRelease5(fifth);
     backupsAndTrimmingBeginOnlyWhenTheUpgradeFromRelease2IsFinished();
   }
 

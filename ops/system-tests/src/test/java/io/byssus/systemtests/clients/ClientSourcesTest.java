@@ -16,7 +16,7 @@ final class ClientSourcesTest {
   @TempDir private Path folder;
 
   @Test
-  void thePublicProtosAreSelfContainedAndCompatibleWithReleases3And4() throws Exception {
+  void thePublicProtosAreSelfContainedAndCompatibleWithReleases3To5() throws Exception {
     ClientTools.writeProtos(folder);
     assertFalse(Files.exists(folder.resolve("protos/byssus/internal")));
     ClientTools.run(
@@ -25,7 +25,7 @@ final class ClientSourcesTest {
         rules='{"version": "v2", "lint": {"use": ["BASIC"]}, "breaking": {"use": ["WIRE_JSON"]}}'
         cd protos
         buf lint --config "$rules"
-        for release in 7d6f1294 67ff5257; do
+        for release in 7d6f1294 67ff5257 e542dc98; do
           mkdir "../$release"
           git -C "$ROOT" archive "$release:proto/src/main/protobuf" | tar -x -C "../$release"
           buf breaking --config "$rules" --against "../$release"

@@ -258,7 +258,8 @@ final class OtherClientsTest {
   @Test
   void eventsThatAreSentAgainWithTheirKeyCountOnce() throws Exception {
     String post = "POST /v1/topics/taps/events";
-    String event = "{\"user\": \"again\", \"id\": 1, \"time\": " + Instant.now().toEpochMilli() + "}";
+    String event =
+        "{\"user\": \"again\", \"id\": 1, \"time\": " + Instant.now().toEpochMilli() + "}";
     for (String key : List.of("first", "first", "second", "first")) {
       var stored = send(204, post, event + "\n" + event, "Idempotency-Key", key);
       assertEquals(key, header(stored, "Idempotency-Key"));

@@ -1,11 +1,11 @@
 package io.byssus.definitions.family;
 
-import io.grpc.Context;
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.clustermap.ControlPlaneClient;
 import io.byssus.proto.internal.v1.Cluster;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.node.NodeRuntime;
+import io.grpc.Context;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -31,7 +31,6 @@ public record DispatcherContext(
     Map<Class<?>, AutoCloseable> streamHosts) {
   /** The validated idempotency key of the current call to {@code SendEvents}; null without one. */
   public static final Context.Key<String> EVENTS_KEY = Context.key("events-idempotency-key");
-
 
   /**
    * Returns the dispatcher's only instance of a type that hosts server streams, creating it on

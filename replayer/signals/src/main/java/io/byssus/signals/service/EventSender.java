@@ -1,18 +1,18 @@
 package io.byssus.signals.service;
 
-import io.byssus.signals.spec.KeyedEvents;
-import java.nio.charset.StandardCharsets;
-import java.util.Optional;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
+import io.byssus.signals.spec.KeyedEvents;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -108,7 +108,8 @@ final class EventSender implements AutoCloseable {
         ErrorCode.LOG_UNAVAILABLE,
         "not all events were stored: "
             + reason
-            + "; send them again with the same idempotency key or ids, so that duplicates are detected",
+            + "; send them again with the same idempotency key or ids, so that duplicates are"
+            + " detected",
         cause);
   }
 

@@ -1,22 +1,20 @@
 package io.byssus.signals.service;
 
-import io.byssus.signals.spec.KeyedEvents;
-import io.byssus.expressions.CelExpression;
-import java.util.function.Predicate;
 import io.byssus.clustermap.ControlPlaneClient;
 import io.byssus.clustermap.Pages;
 import io.byssus.definitions.CopiedTopic;
 import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.family.StoredGenerations;
 import io.byssus.definitions.yaml.Definitions;
+import io.byssus.expressions.CelExpression;
 import io.byssus.model.ByssusException;
 import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.internal.v1.ListStoredDefinitionsRequest;
-import io.byssus.proto.internal.v1.StoredDefinition;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.spec.AggregateSpec;
 import io.byssus.signals.spec.EventSpec;
+import io.byssus.signals.spec.KeyedEvents;
 import io.byssus.signals.spec.SegmentSpec;
 import io.byssus.signals.spec.SessionSpec;
 import io.byssus.signals.spec.SignalSpec;
@@ -24,6 +22,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** Knows the topics from which definitions read events. */
 public final class EventTopics {

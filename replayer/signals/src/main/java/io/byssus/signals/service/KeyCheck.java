@@ -54,7 +54,8 @@ final class KeyCheck {
   private Set<String> unsafeTopics() {
     long now = nanoTime.getAsLong();
     long next = due.get();
-    boolean refreshes = now - next >= 0 && due.compareAndSet(next, now + REFRESH_INTERVAL.toNanos());
+    boolean refreshes =
+        now - next >= 0 && due.compareAndSet(next, now + REFRESH_INTERVAL.toNanos());
     if (refreshes || unsafeTopics == null) {
       try {
         unsafeTopics = lookup.get();

@@ -1,9 +1,9 @@
 package io.byssus.signals.service;
 
-import io.byssus.definitions.family.DispatcherContext;
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.clustermap.ControlPlaneClient;
 import io.byssus.clustermap.Threads;
+import io.byssus.definitions.family.DispatcherContext;
 import io.byssus.definitions.family.StoreReads;
 import io.byssus.definitions.family.StoredGenerations;
 import io.byssus.expressions.CelExpression;

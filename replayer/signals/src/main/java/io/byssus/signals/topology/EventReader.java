@@ -1,6 +1,5 @@
 package io.byssus.signals.topology;
 
-import io.byssus.signals.spec.KeyedEvents;
 import com.google.protobuf.NullValue;
 import io.byssus.client.signals.EventFunction;
 import io.byssus.definitions.family.Plugins;
@@ -15,6 +14,7 @@ import io.byssus.signals.events.ProtobufEvents;
 import io.byssus.signals.spec.AggregateSpec;
 import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.IdOrder;
+import io.byssus.signals.spec.KeyedEvents;
 import io.byssus.signals.spec.SessionValue;
 import io.byssus.signals.spec.SignalKey;
 import io.byssus.signals.spec.SourceExpression;
@@ -218,7 +218,9 @@ final class EventReader {
       Record<byte[], byte[]> record, Optional<RecordMetadata> place, boolean fromFile) {
     return fromFile
         ? new String(record.key(), StandardCharsets.UTF_8)
-        : KeyedEvents.id(record.headers()).or(() -> place.map(at -> at.partition() + "-" + at.offset())).orElse("");
+        : KeyedEvents.id(record.headers())
+            .or(() -> place.map(at -> at.partition() + "-" + at.offset()))
+            .orElse("");
   }
 
   private static List<Map<String, Object>> apply(EventFunction function, Map<String, Object> event)

@@ -1,6 +1,5 @@
 package io.byssus.signals.service;
 
-import java.util.Optional;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -15,6 +14,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
@@ -53,7 +53,8 @@ final class EventSenderTest {
         var sender = new EventSender(kafka, () -> "test", topic -> {}, Duration.ofSeconds(5))) {
       sender.send("taps", EVENTS, Optional.empty());
       topics.delete("taps"::equals);
-      var failure = assertThrows(ByssusException.class, () -> sender.send("taps", EVENTS, Optional.empty()));
+      var failure =
+          assertThrows(ByssusException.class, () -> sender.send("taps", EVENTS, Optional.empty()));
       assertEquals(ErrorCode.LOG_UNAVAILABLE, failure.code());
       sender.send("taps", EVENTS, Optional.empty());
       assertEquals(
@@ -72,7 +73,8 @@ final class EventSenderTest {
       topics.create(value, 1, Map.of(setting, value));
       var failure =
           assertThrows(
-              ByssusException.class, () -> sender.send(value, List.of(new byte[1], large), Optional.empty()));
+              ByssusException.class,
+              () -> sender.send(value, List.of(new byte[1], large), Optional.empty()));
       assertEquals(ErrorCode.INVALID_REQUEST, failure.code(), failure::getMessage);
     }
   }

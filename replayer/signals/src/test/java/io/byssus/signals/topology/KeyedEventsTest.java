@@ -33,12 +33,12 @@ final class KeyedEventsTest {
           """
           Session   | gap: 30m                    | "count":5
           Aggregate | over: [1h]                  | "count_1h":5
-          Aggregate | over: [all]                 | "count_all":5
+          Aggregate | over: [all]                 | "count":5
           Aggregate | over: [1h];by: event.page   | "count_1h":5
           """)
   void aRetryCountsOnceButEqualEventsAndReusedKeysLoseNothing(
       String kind, String spec, String total) {
-    try (var run = new TopologyRun(kind, "topic: events\n" + spec.replace(';', '\n'), state)) {
+    try (var run = new TopologyRun(kind, spec.replace(';', '\n'), state)) {
       send(run, "first", 1, 1);
       send(run, "second", 1, 1);
       send(run, "first", 1, 1);
@@ -70,7 +70,7 @@ final class KeyedEventsTest {
       List<String> ids = KeyedEvents.ids(key, events);
       assertEquals(ids, ids.stream().sorted(IdOrder.ORDER).distinct().toList());
     }
-    assertEquals(List.of("k-PIN-000"), KeyedEvents.ids("k", events.subList(0, 1)));
+    assertEquals(List.of("k-1561956449-000"), KeyedEvents.ids("k", events.subList(0, 1)));
   }
 
   @ParameterizedTest
@@ -87,7 +87,8 @@ final class KeyedEventsTest {
           """)
   void copiesCountIfTheirPositionOrTimestampIdentifiesThem(String settings, boolean expected) {
     String yaml =
-        "{apiVersion: byssus/v1, kind: Aggregate, metadata: {name: a}, spec: {topic: t, over: [1h], %s}}";
+        "{apiVersion: byssus/v1, kind: Aggregate, metadata: {name: a}, spec: {topic: t, over: [1h],"
+            + " %s}}";
     var spec = (EventSpec) Definitions.read(yaml.formatted(settings)).get(0).spec();
     assertEquals(expected, KeyedEvents.countsCopies(spec, "t"));
     assertFalse(KeyedEvents.countsCopies(spec, "other"));

@@ -4,8 +4,9 @@ import java.util.Objects;
 
 /**
  * Detects that Redis may have lost acknowledged writes: it restarted from an older dump, a replica
- * took over, it evicted keys, or it was flushed. A key in Redis names the server process that has received all
- * writes since the last repair. For sinks without {@linkplain RedisTerms terms}. Thread-safe.
+ * took over, it evicted keys, or it was flushed. A key in Redis names the server process that has
+ * received all writes since the last repair. For sinks without {@linkplain RedisTerms terms}.
+ * Thread-safe.
  */
 final class RedisRestarts {
   private final RedisServer redis;

@@ -1,18 +1,18 @@
 package io.byssus.sinks.redis;
 
-import java.util.stream.Collectors;
-import java.util.Map;
 import io.byssus.runtime.certs.TrustedCertificates;
 import io.byssus.runtime.net.ProbedSockets;
 import io.byssus.sinks.CacheInvalidation;
 import java.io.IOException;
 import java.net.Socket;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;

@@ -65,7 +65,11 @@ final class RedisTerms {
         .map(
             token ->
                 new Term(
-                    token, Integer.parseInt(found.get(1)), found.get(2), "1".equals(found.get(3)), Objects.requireNonNullElse(found.get(4), RedisEviction.NONE)));
+                    token,
+                    Integer.parseInt(found.get(1)),
+                    found.get(2),
+                    "1".equals(found.get(3)),
+                    Objects.requireNonNullElse(found.get(4), RedisEviction.NONE)));
   }
 
   /**

@@ -1,7 +1,5 @@
 package io.byssus.sinks.redis;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -53,6 +51,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Protocol;
@@ -207,7 +207,15 @@ class RedisTargetTest implements SinkTargetContract {
   @ParameterizedTest
   @ValueSource(strings = {"allkeys-lru", "allkeys-random", "volatile-lru", "volatile-ttl"})
   void onlyACacheMayEvict(String policy) throws Exception {
-    var options = List.of("--maxmemory", "1gb", "--maxmemory-policy", policy, "--rename-command", "CONFIG", "hidden");
+    var options =
+        List.of(
+            "--maxmemory",
+            "1gb",
+            "--maxmemory-policy",
+            policy,
+            "--rename-command",
+            "CONFIG",
+            "hidden");
     try (RedisProcess evicting = RedisProcess.start(Program.REDIS.require(), anyPort -> options);
         Jedis admin = new Jedis("127.0.0.1", evicting.port());
         SinkTarget writing = target(evicting.port(), RedisSpec.Mode.WRITE, 1);

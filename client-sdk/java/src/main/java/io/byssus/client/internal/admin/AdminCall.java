@@ -1,6 +1,5 @@
 package io.byssus.client.internal.admin;
 
-import java.util.function.Predicate;
 import io.byssus.client.ByssusClientException;
 import io.byssus.client.calls.CallFailure;
 import io.byssus.client.calls.CallTag;
@@ -13,6 +12,7 @@ import io.byssus.model.ErrorCode;
 import io.grpc.MethodDescriptor;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * One administrative call. An attempt may take as long as the whole call: creating a log takes many
