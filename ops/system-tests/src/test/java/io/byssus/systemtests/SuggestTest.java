@@ -99,7 +99,8 @@ final class SuggestTest {
       assertTrue(errors.contains("matches no column: firm.staf.notes;"), errors);
       byssus(0, second + " --leave-out firm.resets.token", "");
       assertTrue(errors.contains("invitations is excluded: it may be a copy"), errors);
-      byssus(0, second + " --leave-out firm.keyless.person_id", "");
+      String excluded = byssus(0, second + " --leave-out firm.keyless.person_id", "");
+      assertTrue(excluded.contains("optionalColumns:\n    - firm.keyless.person_id\n"), excluded);
       assertTrue(errors.contains("tagged is excluded: it may be a copy"), errors);
 
       byssus(2, second + " --view keyless --only-views", "");

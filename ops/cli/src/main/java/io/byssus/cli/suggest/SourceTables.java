@@ -37,12 +37,18 @@ final class SourceTables {
 
   /** The entries of --leave-out that match no column of a requested table. */
   List<String> unknownColumns() {
-    return requested.leftOut().stream().filter(entry -> !matchesColumn(entry)).toList();
+    return unmatchedColumns(requested);
   }
 
-  private boolean matchesColumn(String entry) {
+  /** The entries of --leave-out that match no column of the tables of a selection. */
+  List<String> unmatchedColumns(TableSelection selection) {
+    return requested.leftOut().stream().filter(entry -> !matchesColumn(entry, selection)).toList();
+  }
+
+  private boolean matchesColumn(String entry, TableSelection selection) {
     var pattern = new TablePatterns(List.of(entry));
     return check.columns().entrySet().stream()
+        .filter(table -> selection.selects(table.getKey()))
         .anyMatch(
             table ->
                 table.getValue().names().stream()

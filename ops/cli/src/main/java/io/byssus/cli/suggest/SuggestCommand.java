@@ -151,7 +151,11 @@ public final class SuggestCommand extends Subcommand {
       streams.report("no definitions were printed; correct this, and run the command again");
       return schema.check.unreachable().isPresent() ? ExitCodes.UNAVAILABLE : ExitCodes.USAGE;
     }
-    DefinitionWriter yaml = writeSource(source, url, schema.choice.select(schema.tables));
+    TableSelection selection = schema.choice.select(schema.tables);
+    // The entry of an excluded table stays, because it also protects against copies.
+    DefinitionWriter yaml =
+        writeSource(source, url, selection)
+            .list("optionalColumns", schema.choice.unmatchedColumns(selection));
     String definitions;
     try {
       definitions = new Suggestion(source, schema.tables, yaml, schema.notes).write(views);

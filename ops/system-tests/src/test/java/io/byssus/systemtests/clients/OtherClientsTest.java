@@ -265,11 +265,11 @@ final class OtherClientsTest {
       assertEquals(key, header(stored, "Idempotency-Key"));
     }
     client.signals().send("taps", List.of(event));
-    assertEquals(
-        5,
-        json("/v1/aggregates?names=keyless&keys=again&after=now")
-            .at("/results/0/values/count_1d")
-            .asInt());
+    String totals = "/v1/aggregates?names=keyless&keys=again";
+    Awaitility.await()
+        .atMost(TIMEOUT)
+        .untilAsserted(
+            () -> assertEquals(5, json(totals).at("/results/0/values/count_1d").asInt()));
     String refusal = send(501, "POST /v1/topics/idle/events", event, "Idempotency-Key", "k").body();
     assertTrue(refusal.contains("kafka.timestamp"), refusal);
   }

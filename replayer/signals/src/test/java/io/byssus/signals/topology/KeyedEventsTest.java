@@ -88,8 +88,8 @@ final class KeyedEventsTest {
   void copiesCountIfTheirPositionOrTimestampIdentifiesThem(String settings, boolean expected) {
     String yaml =
         "{apiVersion: byssus/v1, kind: Aggregate, metadata: {name: a}, spec: {topic: t, over: [1h],"
-            + " %s}}";
-    var spec = (EventSpec) Definitions.read(yaml.formatted(settings)).get(0).spec();
+            + " %s}}".formatted(settings);
+    var spec = (EventSpec) Definitions.read(yaml).get(0).spec();
     assertEquals(expected, KeyedEvents.countsCopies(spec, "t"));
     assertFalse(KeyedEvents.countsCopies(spec, "other"));
   }
