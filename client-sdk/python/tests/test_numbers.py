@@ -72,6 +72,22 @@ class NumbersTest(unittest.TestCase):
         self.assertEqual([expected] * 13, rows)
         self.assertEqual({ROW}, set(map(byssus.dumps, rows)))
 
+    def test_an_error_value_is_no_number(self) -> None:
+        row = '{"count": 2, "total": {"byssus_error": {"code": "TOO_LARGE", "message": "shorten it"}}}'
+        self.addCleanup(RESPONSES.update, dict(RESPONSES))
+        RESPONSES["GetValues"] = signals.GetValuesResponse(results=[{"values": row}])
+        with byssus.Client(self.endpoint, timeout=60) as client:
+            (values,) = client.signals.values("paid", ["a"])
+        total = values["total"]
+        self.assertEqual((2, "TOO_LARGE", row), (values["count"], total.code, byssus.dumps(values)))
+        for use in (
+            float,
+            lambda value: 1 + (value or 0),
+            lambda value: value > 5,
+            lambda value: value.get("x"),
+        ):
+            self.assertRaisesRegex(byssus.UnknownValueError, "shorten it", use, total)
+
     def test_fractions_are_floats_by_default(self) -> None:
         self.assertEqual({float}, {type(row["total"]) for row in self.read_all()})
 

@@ -2,6 +2,7 @@
 
 from ._client import Client
 from ._conditions import ResultCondition, ResultReport
+from ._error_values import ErrorValue, UnknownValueError
 from ._errors import (
     ByssusError,
     ConflictError,
@@ -27,6 +28,7 @@ __all__ = [
     "ConflictError",
     "Consistency",
     "Document",
+    "ErrorValue",
     "IndeterminateError",
     "InvalidRequestError",
     "Key",
@@ -43,6 +45,7 @@ __all__ = [
     "StaleResultError",
     "Subscription",
     "UnavailableError",
+    "UnknownValueError",
     "UserSignals",
     "View",
     "dumps",

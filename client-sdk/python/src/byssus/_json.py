@@ -8,6 +8,7 @@ from datetime import datetime
 from decimal import Decimal
 from typing import Any
 
+from ._error_values import FIELD, parse_object
 from ._values import decimal_text, to_millis
 
 # The json module cannot write a Decimal as a number, so it writes a marked string, which is then unquoted.
@@ -16,7 +17,10 @@ _MARKED = re.compile(f'"{_MARK}([^"]+)"')
 
 
 def loads(text: str | bytes, exact_numbers: bool) -> Any:
-    return json.loads(text, parse_float=Decimal if exact_numbers else None)
+    has_errors = FIELD in text if isinstance(text, str) else FIELD.encode() in text
+    return json.loads(
+        text, parse_float=Decimal if exact_numbers else None, object_hook=parse_object if has_errors else None
+    )
 
 
 def dumps(value: Any) -> str:

@@ -8,6 +8,8 @@ import io.byssus.client.signals.MemberPage;
 import io.byssus.client.signals.Signal;
 import io.byssus.client.signals.SignalQuery;
 import io.byssus.client.signals.UserSignals;
+import io.byssus.model.ErrorCode;
+import io.byssus.model.ErrorValue;
 import io.byssus.proto.kv.v1.Consistency;
 import io.byssus.proto.signals.v1.ForgetUsersRequest;
 import io.byssus.proto.signals.v1.GetCurrentRequest;
@@ -208,9 +210,23 @@ public final class SignalsClient {
         .toList();
   }
 
-  /** Whether a user is a member of a segment now. */
+  /**
+   * Whether a user is a member of a segment now.
+   *
+   * @throws RefusedException with code {@code RESULT_HELD} if that is unknown, because a row of the
+   *     user could not be evaluated
+   */
   public boolean isMember(String segment, String user) {
-    return !latest(segment + "-members", user, 1).isEmpty();
+    List<Signal> found = latest(segment + "-members", user, 1);
+    if (found.stream().anyMatch(one -> ErrorValue.occursIn(ByteString.copyFromUtf8(one.value())))) {
+      throw new RefusedException(
+          ErrorCode.RESULT_HELD,
+          ("the membership of '%s' in Segment %s is unknown until a row is corrected; 'byssus"
+                  + " dead-letters Segment/%2$s' shows the row")
+              .formatted(user, segment),
+          null);
+    }
+    return !found.isEmpty();
   }
 
   /** Whether a user was a member of a segment at a time. */
@@ -226,7 +242,8 @@ public final class SignalsClient {
   }
 
   /**
-   * Lists members of a segment.
+   * Lists members of a segment. A page that leaves out a user whose membership is unknown has the
+   * condition {@code INCOMPLETE}.
    *
    * @param next of an earlier page, to go on after it; empty: from the beginning
    */

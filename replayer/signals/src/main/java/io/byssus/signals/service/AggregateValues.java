@@ -28,6 +28,7 @@ final class AggregateValues {
   private static final Pattern ROWS = Pattern.compile(AggregateSpec.ROWS_PREFIX + "((.+)-(\\d+))");
 
   private final StoreReads reads;
+  private final FailedRows failedRows;
   private final Supplier<ClusterImage> map;
   private final GenerationSpecs<AggregateSpec> specs;
   private final Clock clock;
@@ -38,6 +39,7 @@ final class AggregateValues {
       Function<ListStoredDefinitionsRequest, ListStoredDefinitionsResponse> definitions,
       Clock clock) {
     this.reads = reads;
+    this.failedRows = new FailedRows(reads);
     this.map = map;
     this.specs = new GenerationSpecs<>(AggregateSpec.KIND, definitions);
     this.clock = clock;
@@ -55,7 +57,10 @@ final class AggregateValues {
     for (CompletableFuture<ValuesRead.Source> found : sources) {
       CompletableFuture<List<KeyValues>> values =
           found.thenCompose(
-              source -> new ValuesRead(reads, source, request, timeMs, room, age).run());
+              source ->
+                  new ValuesRead(reads, source, request, timeMs, room, age)
+                      .run()
+                      .thenCombine(checkUnassigned(source, request, age), (read, done) -> read));
       response = response.thenCombine(values, GetValuesResponse.Builder::addAllResults);
     }
     return response.thenApply(
@@ -68,6 +73,13 @@ final class AggregateValues {
           age.condition().ifPresent(whole::setResultCondition);
           return whole.build();
         });
+  }
+
+  private CompletableFuture<Void> checkUnassigned(
+      ValuesRead.Source source, GetValuesRequest request, ResultAge age) {
+    return source.spec().events().stream().anyMatch(source.spec()::collectsUnassigned)
+        ? failedRows.checkUnassigned(source.name(), source.rows(), request.getOptions(), age)
+        : CompletableFuture.completedFuture(null);
   }
 
   /** Uses the generation's own namespaces, so that a switch cannot mix two generations. */

@@ -6,6 +6,7 @@ import io.byssus.definitions.family.ResultAge;
 import io.byssus.definitions.family.StoreReads;
 import io.byssus.expressions.JsonValues;
 import io.byssus.model.ByssusException;
+import io.byssus.model.ErrorValue;
 import io.byssus.model.Limits;
 import io.byssus.model.Permission;
 import io.byssus.proto.access.v1.Level;
@@ -117,8 +118,8 @@ final class MemberList {
     ByteString next = ByteString.EMPTY;
     for (ScanShardResponse piece : pieces) {
       next = piece.getNextPageToken();
+      piece.getRecordsList().forEach(this::add);
       age.add(piece.getContext());
-      piece.getRecordsList().forEach(record -> answer.addMembers(member(record)));
     }
     age.millis().ifPresentOrElse(answer::setResultAgeMs, answer::clearResultAgeMs);
     age.condition().ifPresent(answer::setResultCondition);
@@ -141,7 +142,16 @@ final class MemberList {
     return reads.splitIncarnation() * Limits.MAX_SHARDS;
   }
 
-  private Member member(NamespaceRecord record) {
+  private void add(NamespaceRecord record) {
+    String user = RowKey.firstColumn(record.getKey().getPartitionKey().toStringUtf8());
+    if (ErrorValue.occursIn(record.getRecord().getValue())) {
+      age.add(FailedRows.unknownMember(user));
+    } else {
+      answer.addMembers(member(user, record));
+    }
+  }
+
+  private Member member(String user, NamespaceRecord record) {
     Map<String, Object> value;
     try {
       value = JsonValues.readObject(record.getRecord().getValue().toByteArray());
@@ -152,7 +162,7 @@ final class MemberList {
               .formatted(SegmentSpec.members(request.getSegment()), e.getMessage()));
     }
     return Member.newBuilder()
-        .setUser(RowKey.firstColumn(record.getKey().getPartitionKey().toStringUtf8()))
+        .setUser(user)
         .setSinceMs(SignalKey.timeMs(String.valueOf(value.get("since"))))
         .setUntilMs(SignalKey.timeMs(String.valueOf(value.get("until"))))
         .build();

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * Reads what a query asks for: a page of every user of a definition in one call, again for those
@@ -46,6 +47,17 @@ final class ResultQuery {
 
   CompletableFuture<QueryResponse> run() {
     return definition(0);
+  }
+
+  /** As {@link #run()}, with a concurrent check that can add a condition. */
+  CompletableFuture<QueryResponse> run(Function<ResultAge, CompletableFuture<Void>> check) {
+    return run()
+        .thenCombine(
+            check.apply(age),
+            (response, done) ->
+                age.condition()
+                    .map(worst -> response.toBuilder().setResultCondition(worst).build())
+                    .orElse(response));
   }
 
   private CompletableFuture<QueryResponse> definition(int number) {

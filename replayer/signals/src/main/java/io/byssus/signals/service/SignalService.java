@@ -58,6 +58,7 @@ public final class SignalService implements BindableService, AutoCloseable {
 
   private final StoreReads reads;
   private final Supplier<ClusterImage> map;
+  private final FailedRows failedRows;
   private final CurrentResults current;
   private final AggregateValues values;
   private final EventSender sender;
@@ -76,6 +77,7 @@ public final class SignalService implements BindableService, AutoCloseable {
     this.forgetRequests = forgetRequests;
     this.reads = reads;
     this.map = map;
+    this.failedRows = new FailedRows(reads);
     this.current =
         new CurrentResults(
             reads, map, page -> StoredGenerations.page(controlPlane, page), Clock.systemUTC());
@@ -112,7 +114,8 @@ public final class SignalService implements BindableService, AutoCloseable {
   }
 
   private CompletableFuture<QueryResponse> runQuery(QueryRequest request) {
-    return new ResultQuery(reads, request, check(request)).run();
+    var query = new ResultQuery(reads, request, check(request));
+    return query.run(age -> failedRows.checkSegments(map.get(), request, age));
   }
 
   private Executor mayBlock() {

@@ -198,7 +198,9 @@ final class ValuesRead {
       }
       Map<String, Object> values = JsonValues.readObject(row.values().getBytes(UTF_8));
       return source.spec().windows().stream()
-          .anyMatch(window -> (Long) values.get("count" + window.suffix()) > MAX_ITEMS);
+          .anyMatch(
+              window ->
+                  values.get("count" + window.suffix()) instanceof Long count && count > MAX_ITEMS);
     }
 
     ScanRequest.Builder itemScan() {

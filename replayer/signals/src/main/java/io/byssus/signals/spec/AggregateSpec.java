@@ -6,7 +6,6 @@ import io.byssus.expressions.ValueType;
 import io.byssus.model.Formats;
 import io.byssus.runtime.config.Section;
 import io.byssus.tables.TableInput;
-import io.byssus.tables.TableKind.Trait;
 import io.byssus.tables.cuts.Atomicity;
 import java.time.Duration;
 import java.util.HashSet;
@@ -156,15 +155,22 @@ public record AggregateSpec(
         : SpecTypes.isMutable(source) && !(hasUsers && source.movesUsers());
   }
 
+  /** Whether the rows of a source that have no usable key count as {@link SignalKey#UNASSIGNED}. */
+  public boolean collectsUnassigned(EventSource source) {
+    return isOverTable()
+        || (source.table().isPresent()
+            && source.mode() == TableSource.Mode.ROWS
+            && (source.readsResults() || by.isPresent()));
+  }
+
   /** Whether a training set can see later commits in a source's events. */
   public boolean lacksVersions(EventSource source) {
     boolean captured =
         source.mode() == TableSource.Mode.ROWS
             && source.input().filter(input -> !input.isDerived()).isPresent();
-    boolean view =
-        source.mode() == TableSource.Mode.ROWS
-            && source.input().filter(input -> Trait.DOCUMENTS.holdsFor(input.from())).isPresent();
-    return (captured || view || SpecTypes.isMutable(source)) && !keepsVersions(source);
+    // Of all results, only those of a signal do not change as time passes.
+    boolean changes = source.readsResults() && source.signalName().isEmpty();
+    return (captured || changes || SpecTypes.isMutable(source)) && !keepsVersions(source);
   }
 
   /** The size of the longest window. */

@@ -19,6 +19,12 @@ import java.util.Map;
  * @param at the time, as {@link #time} writes it, then a slash and an id where there is one
  */
 public record SignalKey(String user, String at) {
+  /**
+   * The user or group of the rows whose own cannot be evaluated. While its result is an error
+   * value, every other result may lack a row.
+   */
+  public static final String UNASSIGNED = "byssus_error";
+
   private static final long DAY_MS = 86_400_000;
   private static final int TIME_LETTERS = 24;
   private static final long EARLIEST = Instant.parse("0000-01-01T00:00:00Z").toEpochMilli();

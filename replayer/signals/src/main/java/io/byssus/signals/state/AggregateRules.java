@@ -12,7 +12,6 @@ import io.byssus.signals.state.Step.Row;
 import io.byssus.signals.values.AggregateRow;
 import io.byssus.signals.values.SessionInputs;
 import io.byssus.tables.RowKey;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.ToLongFunction;
@@ -96,11 +95,7 @@ public final class AggregateRules extends Rules {
     var item = new Item(event.id(), inputs);
     Item before = step.commit == null ? null : windows.get(position);
     if (windows.put(position, item)) {
-      List<String> problems = inputs.problems();
-      if (!problems.isEmpty()) {
-        String why = "it is counted, but is left out of these values: ";
-        step.report(state.key, event, why + String.join("; ", problems));
-      }
+      inputs.problem().ifPresent(why -> step.report(state.key, event, why));
       if (spec.hasItems()) {
         new ItemVersions(spec, state, step).replace(position, event.id(), before, item);
         retention.schedule(event.timeMs() + longestMs, step);

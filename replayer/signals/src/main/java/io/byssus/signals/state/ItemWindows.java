@@ -98,6 +98,9 @@ final class ItemWindows {
         cursor.nextMs = in.getLong();
       }
       totals.forEach(window -> window.read(in));
+      if (in.hasRemaining()) {
+        totals.forEach(window -> window.failures().read(Encoder.getBytes(in)));
+      }
     }
   }
 
@@ -120,6 +123,9 @@ final class ItemWindows {
     Encoder out = new Encoder().putLong(sent).putLong(itemCount);
     cursors().forEach(cursor -> out.putBytes(cursor.position).putLong(cursor.nextMs));
     totals.forEach(window -> window.write(out));
+    if (totals.stream().anyMatch(window -> !window.failures().isEmpty())) {
+      totals.forEach(window -> out.putBytes(window.failures().toBytes()));
+    }
     byte[] bytes = out.toBytes();
     if (!Arrays.equals(bytes, stored)) {
       state.section(TOTALS).put(Keys.FIRST, bytes);

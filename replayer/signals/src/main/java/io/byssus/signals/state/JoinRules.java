@@ -3,6 +3,7 @@ package io.byssus.signals.state;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.byssus.expressions.CelExpression;
+import io.byssus.expressions.ErrorValueException;
 import io.byssus.expressions.JsonValues;
 import io.byssus.model.Limits;
 import io.byssus.model.XxHash64;
@@ -224,8 +225,7 @@ public final class JoinRules extends Rules {
         return UNFINISHED;
       }
       if (joined == null || join.unmatched() || !joined.isEmpty()) {
-        String json =
-            toJson.apply(joined == null ? step.scan.value(step) : value.of(fields, joined, step));
+        String json = result(fields, joined, step);
         long hash = XxHash64.hash(json.getBytes(UTF_8), 0) | Long.MIN_VALUE;
         if (hash != sent) {
           step.put(stored.row(), new Result(json, event.timeMs()));
@@ -245,6 +245,15 @@ public final class JoinRules extends Rules {
     }
     deleteResult(stored, sent, step);
     return outcome;
+  }
+
+  /** The value, or the error value that it reads. {@code joined} is null after a scan. */
+  private String result(Object fields, List<Entry> joined, Step step) {
+    try {
+      return toJson.apply(joined == null ? step.scan.value(step) : value.of(fields, joined, step));
+    } catch (ErrorValueException e) {
+      return e.error().toJson();
+    }
   }
 
   private static void deleteResult(Stored stored, long sent, Step step) {

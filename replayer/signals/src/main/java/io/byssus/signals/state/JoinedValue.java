@@ -7,6 +7,7 @@ import io.byssus.expressions.CostBudget;
 import io.byssus.expressions.JsonValues;
 import io.byssus.expressions.LongListExpression;
 import io.byssus.expressions.ValueType;
+import io.byssus.model.ErrorValue;
 import io.byssus.replayer.streams.Keys;
 import io.byssus.signals.spec.SignalSpec;
 import io.byssus.signals.spec.SourceExpression;
@@ -15,8 +16,10 @@ import io.byssus.signals.state.Section.Entry;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Computes {@code value} of a join: at once for a short list {@code joined}, and by a {@link Scan}
@@ -57,6 +60,12 @@ final class JoinedValue {
    */
   Object of(Object event, List<Entry> entries, Step step) {
     List<Object> joined = entries.stream().map(this::decode).toList();
+    // Such a row may or may not pass 'where', which even size(joined) depends on.
+    Optional<Object> failed =
+        Stream.concat(Stream.of(event), joined.stream()).filter(ErrorValue::is).findFirst();
+    if (failed.isPresent()) {
+      return failed.get();
+    }
     Map<String, Object> variables = Map.of(CelExpression.EVENT, event, SignalSpec.JOINED, joined);
     return charged(budget -> expression.evaluate(variables, budget), step);
   }

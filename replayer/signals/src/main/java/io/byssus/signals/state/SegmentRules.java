@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /**
  * Computes the intervals in which a user is a member of a segment.
@@ -52,6 +53,9 @@ public final class SegmentRules extends Rules {
 
   private final Retention retention;
 
+  /** Returns the error value that replaces a user's membership; null if there is none. */
+  private final Function<KeyState, String> error;
+
   /** The end is excluded. */
   @SuppressWarnings("ArrayRecordComponent") // Intervals are never compared.
   private record Interval(byte[] first, long endMs) {
@@ -70,6 +74,11 @@ public final class SegmentRules extends Rules {
 
   /** The rules of a segment. */
   public SegmentRules(SegmentSpec spec) {
+    this(spec, state -> null);
+  }
+
+  SegmentRules(SegmentSpec spec, Function<KeyState, String> error) {
+    this.error = error;
     this.lastsMs = spec.lasts().toMillis();
     this.reachMs = spec.followsRows() ? 0 : lastsMs;
     this.retention = Retention.of(spec);
@@ -249,8 +258,14 @@ public final class SegmentRules extends Rules {
     return state.reachedMs != Long.MIN_VALUE && state.counter != CATCHING_UP;
   }
 
-  private static Map<Row, Result> membership(KeyState state) {
+  /** The user's row in the table of members, if there is one. */
+  Map<Row, Result> membership(KeyState state) {
     Map<Row, Result> results = new LinkedHashMap<>();
+    String unknown = error.apply(state);
+    if (unknown != null) {
+      results.put(Row.of(MEMBERS_TABLE, state.key, ""), new Result(unknown, Step.NEVER));
+      return results;
+    }
     Interval last =
         isCurrent(state) ? Interval.of(state.section(INTERVALS).floor(Keys.LAST)) : null;
     if (last != null && last.endMs() > state.reachedMs) {

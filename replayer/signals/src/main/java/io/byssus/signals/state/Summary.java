@@ -7,6 +7,7 @@ import io.byssus.signals.spec.SignalKey;
 import io.byssus.signals.state.Section.Entry;
 import io.byssus.signals.values.Aggregate;
 import io.byssus.signals.values.Counted;
+import io.byssus.signals.values.Failures;
 import io.byssus.signals.values.SessionInputs;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -32,6 +33,7 @@ final class Summary {
   private final long id;
 
   private final List<Aggregate> aggregates = new ArrayList<>();
+  private final Failures failures = new Failures();
 
   /** For each merged session whose counts remain to be added, the key of the next count. */
   private final List<byte[]> unmerged = new ArrayList<>();
@@ -57,6 +59,9 @@ final class Summary {
     while (in.hasRemaining()) {
       byte[] next = Encoder.getBytes(in);
       if (next == null) {
+        if (summary.uncounted != null) {
+          summary.failures.read(summary.uncounted);
+        }
         summary.uncounted = Encoder.getBytes(in);
       } else {
         summary.unmerged.add(next);
@@ -69,8 +74,11 @@ final class Summary {
     Encoder out = new Encoder().putLong(id).putLong(startMs).putLong(endMs).putLong(count);
     aggregates.forEach(aggregate -> aggregate.write(out));
     unmerged.forEach(out::putBytes);
-    if (uncounted != null) {
-      // Only after a retraction, and so only in cluster format 4.
+    if (!failures.isEmpty()) {
+      // Release 5 reads this as a position, which the next entry replaces.
+      out.putBytes(null).putBytes(failures.toBytes());
+    }
+    if (uncounted != null || !failures.isEmpty()) {
       out.putBytes(null).putBytes(uncounted);
     }
     return out.toBytes();
@@ -86,6 +94,7 @@ final class Summary {
       return;
     }
     count += replaced == null ? 1 : 0;
+    failures.count(inputs, 1);
     for (int i = 0; i < aggregates.size(); i++) {
       String input = inputs.get(i);
       String before = replaced == null ? null : replaced.get(i);
@@ -108,6 +117,7 @@ final class Summary {
       return true;
     }
     count -= correction == null ? 1 : 0;
+    failures.count(inputs, -1);
     for (int i = 0; i < aggregates.size(); i++) {
       if (inputs.get(i) != null && (correction == null || correction.get(i) == null)) {
         byte[] before = aggregates.get(i).remove(position, inputs.get(i));
@@ -166,6 +176,7 @@ final class Summary {
     startMs = Math.min(startMs, other.startMs);
     endMs = Math.max(endMs, other.endMs);
     count += other.count;
+    failures.merge(other.failures);
     for (int i = 0; i < aggregates.size(); i++) {
       aggregates.get(i).merge(other.aggregates.get(i));
     }
@@ -206,10 +217,13 @@ final class Summary {
 
   String json(boolean open) {
     var json = new StringBuilder("{\"end\":\"").append(SignalKey.time(endMs));
-    json.append("\",\"open\":").append(open).append(",\"count\":").append(count);
+    json.append("\",\"open\":")
+        .append(open)
+        .append(",\"count\":")
+        .append(failures.countJson(count));
     for (int i = 0; i < values.size(); i++) {
       json.append(",\"").append(values.get(i).name()).append("\":");
-      json.append(aggregates.get(i).json());
+      json.append(failures.json(i, aggregates.get(i)::json));
     }
     return json.append('}').toString();
   }

@@ -69,7 +69,6 @@ abstract class SummaryRules extends Rules {
     byte[] position = event.position();
     byte[] stored = events.get(position);
     SessionInputs inputs = SessionInputs.parse(event.value());
-    List<String> problems = inputs.problems();
     SessionInputs replaced = null;
     if (stored != null) {
       replaced = SessionInputs.read(stored);
@@ -78,13 +77,7 @@ abstract class SummaryRules extends Rules {
         return;
       }
     }
-    if (!problems.isEmpty()) {
-      step.report(
-          state.key,
-          event,
-          "the event is counted in its session, but is left out of these aggregates: "
-              + String.join("; ", problems));
-    }
+    inputs.problem().ifPresent(why -> step.report(state.key, event, why));
     events.put(position, inputs.text().getBytes(UTF_8));
     for (Summary summary : summariesAt(state, event.timeMs(), stored == null, step)) {
       summary.add(position, inputs, replaced);

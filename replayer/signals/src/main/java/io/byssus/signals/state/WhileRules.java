@@ -5,14 +5,22 @@ import io.byssus.replayer.streams.Keys;
 import io.byssus.signals.spec.IdOrder;
 import io.byssus.signals.spec.SegmentSpec;
 import io.byssus.signals.state.Section.Entry;
+import io.byssus.signals.values.Failures;
 import java.nio.ByteBuffer;
+import java.util.Map;
 import java.util.Optional;
 
 /**
  * Makes a user a member while at least one of the user's rows matches. An event's id is its row's
  * key. The events of one row arrive in order, but those of different rows do not.
+ *
+ * <p>If no row matches and one cannot be evaluated, the membership is an error value. The intervals
+ * and moves count such a row in its last known state, so that a failure is no entry and no exit.
  */
 public final class WhileRules extends Rules {
+  /** The kind of an event whose row cannot be evaluated. */
+  public static final int FAILED = 2;
+
   /** The keys of the rows that match now. Lower sections belong to {@link SegmentRules}. */
   private static final int ROWS = 8;
 
@@ -21,6 +29,11 @@ public final class WhileRules extends Rules {
 
   /** The {@link Backlog} of counts that follow a late event. */
   private static final int OUTDATED = 10;
+
+  /** From the key of a row that cannot be evaluated to 1 if it matched before, and else to 0. */
+  private static final int FAILED_ROWS = 11;
+
+  private static final String UNKNOWN = Failures.ROW.toJson();
 
   private static final int NO_MOVE = -1;
 
@@ -54,24 +67,52 @@ public final class WhileRules extends Rules {
    *     leaves at once, instead of when the partition's time excludes earlier events
    */
   public WhileRules(SegmentSpec spec, boolean gated) {
-    this.segment = new SegmentRules(spec);
+    this.segment = new SegmentRules(spec, WhileRules::error);
     this.gated = gated;
+  }
+
+  private static String error(KeyState state) {
+    return state.section(FAILED_ROWS).first() != null && state.section(ROWS).first() == null
+        ? UNKNOWN
+        : null;
   }
 
   @Override
   void add(KeyState state, KeptEvent event, Step step) {
     Section rows = state.section(ROWS);
+    Section failed = state.section(FAILED_ROWS);
     byte[] row = IdOrder.key(event.id());
+    byte[] failure = failed.get(row);
+    boolean matched = failure == null ? rows.get(row) != null : failure[0] == 1;
     boolean matches = event.kind() == SegmentRules.ENTER;
-    if (matches == (rows.get(row) != null)) {
+    boolean fails = event.kind() == FAILED;
+    if (failure == null && !fails && matches == matched) {
       return;
     }
-    if (matches) {
-      rows.put(row, new byte[0]);
-    } else {
-      rows.delete(row);
-      rows.tightenBounds();
+    boolean hasFailures = fails || failed.first() != null;
+    Map<Step.Row, Step.Result> sent = hasFailures ? segment.membership(state) : Map.of();
+    set(rows, row, matches ? new byte[0] : null);
+    set(failed, row, fails ? new byte[] {(byte) (matched ? 1 : 0)} : null);
+    if (hasFailures) {
+      step.replace(sent, segment.membership(state));
+      // The head of a key without entries is deleted when its timer fires.
+      step.continueLater();
     }
+    if (!fails && matches != matched) {
+      count(state, event, matches, step);
+    }
+  }
+
+  private static void set(Section section, byte[] row, byte[] value) {
+    if (value != null) {
+      section.put(row, value);
+    } else if (section.get(row) != null) {
+      section.delete(row);
+      section.tightenBounds();
+    }
+  }
+
+  private void count(KeyState state, KeptEvent event, boolean matches, Step step) {
     if (gated) {
       state.reachedMs = Math.max(state.reachedMs, event.timeMs());
     }

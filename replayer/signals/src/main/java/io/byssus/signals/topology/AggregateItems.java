@@ -13,9 +13,11 @@ import java.util.Optional;
 final class AggregateItems implements UserComputation.Keeper {
   private final SessionValues values;
   private final Optional<KeyReader> by;
+  private final boolean collectsUnassigned;
 
   AggregateItems(AggregateSpec spec, EventSource source) {
     this.values = SessionValues.of(spec, source);
+    this.collectsUnassigned = spec.collectsUnassigned(source);
     this.by = spec.by().map(text -> new KeyReader("'by'", text, source, Optional.of(spec.key())));
   }
 
@@ -24,7 +26,18 @@ final class AggregateItems implements UserComputation.Keeper {
     if (by.isEmpty()) {
       return item(event.user(), event.id(), event);
     }
-    Optional<String> key = by.get().read(event.variables());
+    try {
+      return byKey(event);
+    } catch (BadEventException | IllegalArgumentException e) {
+      if (event.failure().isEmpty() || !collectsUnassigned) {
+        throw e;
+      }
+      return item(SignalKey.UNASSIGNED, AggregateRules.ownedId(event.user(), event.id()), event);
+    }
+  }
+
+  private Optional<Kept> byKey(ReadEvent event) throws BadEventException {
+    Optional<String> key = by.orElseThrow().read(event.variables());
     if (key.isEmpty()) {
       return Optional.empty();
     } else if (key.get().isEmpty()) {
@@ -40,7 +53,7 @@ final class AggregateItems implements UserComputation.Keeper {
     return item(key.get(), id, event);
   }
 
-  private Optional<Kept> item(String key, String id, ReadEvent event) {
+  private Optional<Kept> item(String key, String id, ReadEvent event) throws BadEventException {
     return Optional.of(
         new Kept(
             key, new KeptEvent(event.timeMs(), id, AggregateRules.ITEM, values.of(event, id))));

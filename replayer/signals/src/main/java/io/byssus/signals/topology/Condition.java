@@ -1,8 +1,6 @@
 package io.byssus.signals.topology;
 
 import io.byssus.expressions.CelExpression;
-import io.byssus.expressions.CostLimitException;
-import io.byssus.expressions.MissingFieldException;
 import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.SourceExpression;
 import java.util.Map;
@@ -10,10 +8,10 @@ import java.util.Map;
 /** A condition over the events of a source. Over a table, it treats columns as views do. */
 final class Condition {
   private final CelExpression expression;
-  private final boolean overTable;
+  private final EventSource source;
 
   Condition(String text, EventSource source) {
-    this.overTable = source.table().isPresent();
+    this.source = source;
     this.expression = SourceExpression.condition(text, source).compiled();
   }
 
@@ -21,10 +19,8 @@ final class Condition {
   boolean holds(Map<String, Object> variables) {
     try {
       return expression.holds(variables);
-    } catch (CostLimitException | MissingFieldException e) {
-      throw e;
     } catch (IllegalArgumentException e) {
-      if (overTable && expression.failsOnlyOnNull(variables)) {
+      if (FailurePolicy.isNull(source, expression, e, variables)) {
         return false;
       }
       throw e;

@@ -10,6 +10,7 @@ import io.byssus.expressions.JsonValues;
 import io.byssus.expressions.QuotedNumber;
 import io.byssus.expressions.ValueType;
 import io.byssus.model.Limits;
+import io.byssus.model.XxHash64;
 import io.byssus.signals.events.ProtobufEvents;
 import io.byssus.signals.spec.AggregateSpec;
 import io.byssus.signals.spec.EventSource;
@@ -50,6 +51,7 @@ final class EventReader {
   private static final int SHORT_KEY_CHARACTERS = Limits.MAX_KEY_BYTES / 8;
 
   private final EventSource source;
+  private final FailurePolicy failures;
   private final String name;
   private final String idPrefix;
   private final Clock clock;
@@ -75,6 +77,7 @@ final class EventReader {
   EventReader(EventSource source, SignalPlan plan, Environment environment, Clock clock) {
     List<EventSource> events = plan.spec().events();
     this.source = source;
+    this.failures = new FailurePolicy(plan.spec(), source);
     this.name = source.name();
     // Search 7 and booking 7 are different events, and so are offset 7 of one topic and another.
     this.idPrefix = events.size() > 1 && events.contains(source) ? source.name() + "/" : "";
@@ -168,7 +171,7 @@ final class EventReader {
                       .noneMatch(one -> one.user().equals(old.user()) && one.id().equals(old.id())))
           .toList();
     } catch (BadEventException | RuntimeException e) {
-      // That state of the row became a dead letter when it was written, and began no version.
+      // That state of the row began no version.
       return List.of();
     }
   }
@@ -180,24 +183,57 @@ final class EventReader {
       return List.of();
     }
     TableRow row = found.get();
-    String rowId =
-        ordersRows && source.type().isPresent()
-            ? IdOrder.asText(OrderedText.ofKey(row.key(), source.type().get().key()))
-            : row.id();
-    return read(row.fields(), new KafkaFields(record, place, Optional.empty()), rowId, row.timeMs())
-        .stream()
+    List<ReadEvent> events;
+    Optional<String> problem = TableRow.problem(row.fields());
+    try {
+      String rowId =
+          ordersRows && source.type().isPresent()
+              ? IdOrder.asText(OrderedText.ofKey(row.key(), source.type().get().key()))
+              : row.id();
+      events =
+          read(row.fields(), new KafkaFields(record, place, Optional.empty()), rowId, row.timeMs());
+    } catch (BadEventException | IllegalArgumentException e) {
+      String why = problem.orElseGet(() -> BadEventException.why(e));
+      if (!failures.collectsUnassigned() || (problem.isEmpty() && !failures.marks(e))) {
+        throw new BadEventException(why);
+      }
+      return List.of(unassigned(row, record, why));
+    }
+    // The columns of a row that is too large are those of an earlier version.
+    boolean mayHaveMoved =
+        TableRow.isTooLarge(row.fields())
+            && failures.collectsUnassigned()
+            && !source.user().equals(TableSource.PARTITION_KEY);
+    return Stream.concat(
+            events.stream(),
+            problem.filter(any -> mayHaveMoved).map(why -> unassigned(row, record, why)).stream())
         // The tombstone of a forgotten row is newer than the cutoff, but must not bring the row
         // back.
         .filter(event -> row.writtenMs() > forgottenMs.applyAsLong(event.user()))
         .toList();
   }
 
+  /** The id is a hash, because the row's key may be too long or name a user. */
+  private ReadEvent unassigned(TableRow row, Record<byte[], byte[]> record, String why) {
+    long hash = XxHash64.hash(row.id().getBytes(StandardCharsets.UTF_8), 0);
+    return new ReadEvent(
+        SignalKey.UNASSIGNED,
+        row.timeMs().orElse(record.timestamp()),
+        idPrefix + Long.toHexString(hash),
+        Map.of(),
+        Optional.of(why));
+  }
+
   private List<ReadEvent> read(
       Map<String, Object> event, Object kafka, String defaultId, OptionalLong timeMs)
       throws BadEventException {
+    Optional<String> problem = source.input().flatMap(any -> TableRow.problem(event));
+    if (problem.isPresent() && (function.isPresent() || !failures.passesOnErrors())) {
+      throw new BadEventException(problem.get());
+    }
     if (function.isEmpty()) {
       source.type().ifPresent(type -> type.row().convert(event));
-      return evaluate(event, kafka, defaultId, timeMs);
+      return evaluate(event, kafka, defaultId, timeMs, problem);
     }
     List<ReadEvent> read = new ArrayList<>();
     int number = 0;
@@ -207,7 +243,8 @@ final class EventReader {
       Map<String, Object> written =
           source.type().isPresent() ? JsonValues.readExact(json) : JsonValues.readObject(json);
       read.addAll(
-          evaluate(written, kafka, number == 0 ? defaultId : defaultId + "-" + number, timeMs));
+          evaluate(
+              written, kafka, number == 0 ? defaultId : defaultId + "-" + number, timeMs, problem));
       number++;
     }
     return read;
@@ -236,7 +273,11 @@ final class EventReader {
   }
 
   private List<ReadEvent> evaluate(
-      Map<String, Object> event, Object kafka, String defaultId, OptionalLong timeMs)
+      Map<String, Object> event,
+      Object kafka,
+      String defaultId,
+      OptionalLong timeMs,
+      Optional<String> problem)
       throws BadEventException {
     Map<String, Object> variables =
         Map.of(
@@ -248,10 +289,18 @@ final class EventReader {
             kafka,
             CelExpression.SOURCE,
             name);
-    for (Condition condition : conditions) {
-      if (!condition.holds(variables)) {
-        return List.of();
+    Optional<String> failure = problem;
+    try {
+      for (Condition condition : conditions) {
+        if (failure.isEmpty() && !condition.holds(variables)) {
+          return List.of();
+        }
       }
+    } catch (IllegalArgumentException e) {
+      if (!failures.marks(e)) {
+        throw e;
+      }
+      failure = Optional.of(BadEventException.why(e));
     }
     String whose = user.read(variables).orElse(null);
     if (whose == null) {
@@ -261,7 +310,9 @@ final class EventReader {
           "its %s is empty; check the '%s' expression".formatted(user.what(), userSetting));
     }
     Object at =
-        timeMs.isPresent() ? Instant.ofEpochMilli(timeMs.getAsLong()) : time.evaluate(variables);
+        timeMs.isPresent()
+            ? Instant.ofEpochMilli(timeMs.getAsLong())
+            : KeyReader.evaluate(source, time, variables);
     if (at instanceof NullValue && source.table().isPresent()) {
       return List.of();
     }
@@ -278,7 +329,7 @@ final class EventReader {
                 + Limits.MAX_KEY_BYTES);
       }
     }
-    return List.of(new ReadEvent(whose, when, which, variables));
+    return List.of(new ReadEvent(whose, when, which, variables, failure));
   }
 
   @SuppressWarnings("unchecked") // The decoder's maps have text as keys.

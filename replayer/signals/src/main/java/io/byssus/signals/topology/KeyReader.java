@@ -1,6 +1,7 @@
 package io.byssus.signals.topology;
 
 import com.google.protobuf.NullValue;
+import io.byssus.expressions.CelExpression;
 import io.byssus.expressions.JsonValues;
 import io.byssus.expressions.ValueType;
 import io.byssus.signals.spec.EventSource;
@@ -58,9 +59,21 @@ final class KeyReader {
     return what;
   }
 
+  /** Evaluates a part of a key. Over a table, an operation on NULL returns NULL. */
+  static Object evaluate(EventSource source, CelExpression part, Map<String, Object> variables) {
+    try {
+      return part.evaluate(variables);
+    } catch (IllegalArgumentException e) {
+      if (FailurePolicy.isNull(source, part, e, variables)) {
+        return NullValue.NULL_VALUE;
+      }
+      throw e;
+    }
+  }
+
   /** The text; empty if it is NULL in a table's row. */
   Optional<String> read(Map<String, Object> variables) throws BadEventException {
-    Object value = expression.compiled().evaluate(variables);
+    Object value = evaluate(source, expression.compiled(), variables);
     if (value instanceof String text) {
       // In UTF-8, different keys with unpaired surrogates would become equal.
       if (!JsonValues.isUnicode(text)) {

@@ -40,6 +40,7 @@ abstract class ReadStep implements Processor<byte[], byte[], byte[], Outgoing> {
   private static final Clock CLOCK = Clock.systemUTC();
 
   private final EventReader reader;
+  private final FailurePolicy failures;
   private final String deadLetters;
   private final Collection<String> histories;
   private final EventCounts counts;
@@ -60,6 +61,7 @@ abstract class ReadStep implements Processor<byte[], byte[], byte[], Outgoing> {
 
   ReadStep(EventSource source, SignalPlan plan, Environment environment, EventCounts counts) {
     this.reader = new EventReader(source, plan, environment, CLOCK);
+    this.failures = new FailurePolicy(plan.spec(), source);
     this.deadLetters = plan.deadLetters();
     this.histories = plan.histories().values();
     this.counts = counts;
@@ -126,8 +128,14 @@ abstract class ReadStep implements Processor<byte[], byte[], byte[], Outgoing> {
     try {
       commit = keepsVersions ? commit(record) : null;
       events = reader.read(read, place, old);
+      Optional<String> failure = Optional.empty();
       for (ReadEvent event : events) {
-        next(event, record).ifPresent(next::add);
+        ReadEvent added = add(event, record, next);
+        failure = failure.or(added::failure);
+      }
+      if (failure.isPresent()) {
+        counts.bad(failure.get());
+        next.add(deadLetter(record, place, failure.get()));
       }
     } catch (RegistryUnavailableException e) {
       // The event is not at fault. Streams aborts the transaction and reads it again.
@@ -145,6 +153,21 @@ abstract class ReadStep implements Processor<byte[], byte[], byte[], Outgoing> {
     }
     finish(record, readable);
     commit = null;
+  }
+
+  /** Adds the record of an event to a list, and returns the event with its failure. */
+  private ReadEvent add(
+      ReadEvent event, Record<byte[], byte[]> record, List<Record<byte[], Outgoing>> records)
+      throws BadEventException {
+    try {
+      next(event, record).ifPresent(records::add);
+      return event;
+    } catch (BadEventException | IllegalArgumentException e) {
+      if (event.failure().isPresent() || !failures.marks(e)) {
+        throw e;
+      }
+      return add(event.failed(BadEventException.why(e)), record, records);
+    }
   }
 
   private Commit commit(Record<byte[], byte[]> record) {

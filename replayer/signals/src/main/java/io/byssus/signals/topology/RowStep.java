@@ -96,6 +96,15 @@ final class RowStep
   @Override
   public Optional<ByteString> output(TableRecord row, byte[] key, byte[] value) {
     updating = marksInsertions && UnsafeByteOperations.unsafeWrap(value).startsWith(UPDATE);
+    if (row instanceof TableRecord.TooLarge large && table.mode() == TableSource.Mode.VERSIONS) {
+      return TableRow.json(row)
+          .map(
+              marker ->
+                  tracker
+                      .lastOutput(large.key())
+                      .map(last -> TableRow.withLastColumns(marker, last))
+                      .orElse(marker));
+    }
     return TableRow.json(row);
   }
 

@@ -3,6 +3,7 @@ package io.byssus.signals.topology;
 import io.byssus.expressions.CelExpression;
 import io.byssus.expressions.CostLimitException;
 import io.byssus.expressions.ValueType;
+import io.byssus.model.ErrorValue;
 import io.byssus.model.Limits;
 import io.byssus.signals.spec.AggregateSpec;
 import io.byssus.signals.spec.EventSource;
@@ -26,8 +27,8 @@ import java.util.stream.Stream;
 
 /**
  * Evaluates what an event contributes to the values of its session or Aggregate. An input that is
- * missing, null or unusable is left out of that value alone; the event still counts. A column that
- * a SQL table lacks is reported too, because it is misspelt or was renamed.
+ * missing or null is left out of that value alone. An unusable one is a failure, as is a column
+ * that a SQL table lacks; see {@link FailurePolicy}.
  */
 final class SessionValues {
   private static final int MAX_INPUT_BYTES = 16 << 10;
@@ -45,6 +46,7 @@ final class SessionValues {
   private final boolean overTable;
 
   private final boolean ofSession;
+  private final FailurePolicy failures;
 
   /** For each value, the columns that a row must have; none unless the source is a SQL table. */
   private final List<List<String>> columns;
@@ -53,6 +55,7 @@ final class SessionValues {
       List<SessionValue> values, int windows, EventSource source, EventSpec spec) {
     this.overTable = source.table().isPresent();
     this.ofSession = spec instanceof SessionSpec;
+    this.failures = new FailurePolicy(spec, source);
     this.values = List.copyOf(values);
     this.expressions =
         values.stream()
@@ -76,8 +79,23 @@ final class SessionValues {
     return new SessionValues(spec.values(), spec.windows().size(), source, spec);
   }
 
-  /** The value of the event's {@code KeptEvent}, which has this id. */
-  String of(ReadEvent event, String id) {
+  /**
+   * The value of the event's {@code KeptEvent}, which has this id.
+   *
+   * @throws BadEventException if an input is unusable, and the event must count in no value
+   */
+  String of(ReadEvent event, String id) throws BadEventException {
+    List<String> lines =
+        event.failure().isPresent()
+            ? new ArrayList<>(SessionInputs.failedRow(values.size()))
+            : lines(event, id);
+    if (overTable && ofSession) {
+      lines.add(SessionInputs.WHOLE);
+    }
+    return new SessionInputs(lines).text();
+  }
+
+  private List<String> lines(ReadEvent event, String id) throws BadEventException {
     List<String> lines = new ArrayList<>();
     for (int i = 0; i < values.size(); i++) {
       SessionValue value = values.get(i);
@@ -91,13 +109,14 @@ final class SessionValues {
                 .map(input -> checked(value, line(value, input), id))
                 .orElse(SessionInputs.ABSENT));
       } catch (IllegalArgumentException e) {
-        lines.add(SessionInputs.problem(value.name() + ": " + BadEventException.why(e)));
+        String why = value.name() + ": " + BadEventException.why(e);
+        if (!failures.marks(e)) {
+          throw new BadEventException(why);
+        }
+        lines.add(SessionInputs.failure(why));
       }
     }
-    if (overTable && ofSession) {
-      lines.add(SessionInputs.WHOLE);
-    }
-    return new SessionInputs(lines).text();
+    return lines;
   }
 
   private static List<String> columns(SessionValue value) {
@@ -119,14 +138,14 @@ final class SessionValues {
     }
   }
 
-  /** As in SQL, an expression that fails on a row's NULL has no value. */
+  /** As in SQL, an expression that fails on NULL has no value. */
   private Optional<Object> input(CelExpression expression, ReadEvent event) {
     try {
       return expression.evaluateIfPresent(event.variables());
     } catch (CostLimitException e) {
       throw e;
     } catch (IllegalArgumentException e) {
-      if (overTable && !ofSession && expression.failsOnlyOnNull(event.variables())) {
+      if (expression.failsOnlyOnNull(event.variables())) {
         return Optional.empty();
       }
       throw e;
@@ -134,6 +153,9 @@ final class SessionValues {
   }
 
   private String line(SessionValue value, Object result) {
+    if (value.function() != Aggregate.LAST && ErrorValue.find(result).isPresent()) {
+      throw new IllegalArgumentException("it contains an error value");
+    }
     boolean adds = value.function() == Aggregate.SUM || value.function() == Aggregate.AVG;
     Object input =
         value.input().isPresent()

@@ -31,7 +31,7 @@ final class SignalStep extends ReadStep {
     if (Math.min(event.timeMs(), record.timestamp()) <= environment.forgottenMs(event.user())) {
       return Optional.empty();
     }
-    String json = value.json(event.variables());
+    String json = value.json(event);
     SignalKey key = SignalKey.of(event.user(), event.timeMs(), event.id());
     return Optional.of(
         new Record<>(

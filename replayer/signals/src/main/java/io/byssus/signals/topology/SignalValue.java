@@ -6,6 +6,7 @@ import io.byssus.model.Limits;
 import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.SignalSpec;
 import io.byssus.signals.spec.SourceExpression;
+import io.byssus.signals.values.Failures;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
@@ -22,8 +23,10 @@ final class SignalValue {
    *
    * @throws IllegalArgumentException where there is no value
    */
-  String json(Map<String, Object> variables) {
-    return toJson(value.evaluate(variables));
+  String json(ReadEvent event) {
+    return event.failure().isPresent()
+        ? Failures.ROW.toJson()
+        : toJson(value.evaluate(event.variables()));
   }
 
   /** As {@link #json}, for what the expression came to. */

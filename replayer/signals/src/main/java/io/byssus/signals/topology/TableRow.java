@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
 import io.byssus.expressions.JsonValues;
+import io.byssus.model.ErrorValue;
 import io.byssus.model.Limits;
 import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.TableSource;
@@ -103,6 +104,37 @@ record TableRow(
         : Optional.empty();
   }
 
+  /**
+   * The marker of a row that is too large, with the columns of the row's last version. They show
+   * the user or group whose results are unknown now.
+   */
+  static ByteString withLastColumns(ByteString marker, ByteString last) {
+    try {
+      Map<String, Object> fields = JsonValues.readExact(last.toByteArray());
+      fields.putAll(JsonValues.readExact(marker.toByteArray()));
+      return ByteString.copyFrom(JsonValues.write(fields));
+    } catch (IllegalArgumentException unreadable) {
+      return marker;
+    }
+  }
+
+  /** Whether these fields are those of a row that is too large. */
+  static boolean isTooLarge(Map<String, Object> fields) {
+    return "ROW_TOO_LARGE".equals(fields.get(ErrorValue.FIELD));
+  }
+
+  /** Why no expression is evaluated for a row, if the whole row is an error value. */
+  static Optional<String> problem(Map<String, Object> fields) {
+    if (isTooLarge(fields)) {
+      return Optional.of(
+          ("the row has %s bytes; the limit is %d. Remove large columns from the table, for"
+                  + " example with 'leaveOutColumns'")
+              .formatted(fields.get("bytes"), Limits.MAX_VALUE_BYTES));
+    }
+    return ErrorValue.of(fields)
+        .map(error -> "the row is the error value " + error.code() + ": " + error.message());
+  }
+
   private static Optional<TableRow> stored(EventSource source, Record<byte[], byte[]> record) {
     RowKey key = key(record.key());
     return json(TableRecordReader.read(record.key(), record.value()))
@@ -143,12 +175,11 @@ record TableRow(
   }
 
   private static Map<String, Object> fields(EventSource source, RowKey key, byte[] json) {
-    Map<String, Object> fields = source.parse(json);
-    if (fields.containsKey(TableRecord.TooLarge.FIELD)) {
-      throw new IllegalArgumentException(
-          ("the row has %s bytes; the limit is %d. Remove large columns from the table, for"
-                  + " example with 'leaveOutColumns'")
-              .formatted(fields.get("bytes"), Limits.MAX_VALUE_BYTES));
+    Map<String, Object> fields;
+    try {
+      fields = source.parse(json);
+    } catch (IllegalArgumentException e) {
+      fields = new ErrorValue(ErrorValue.EVALUATION_FAILED, BadEventException.why(e)).toMap();
     }
     if (source.input().orElseThrow().isDerived()) {
       fields.put(PARTITION_KEY, RowKey.firstColumn(key.partitionKey()));

@@ -19,6 +19,7 @@ import io.byssus.signals.state.Rules;
 import io.byssus.signals.state.SegmentRules;
 import io.byssus.signals.state.SignalRules;
 import io.byssus.signals.state.WhileRules;
+import io.byssus.signals.values.Failures;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -111,7 +112,9 @@ record UserComputation(List<Input> inputs, Rules rules) {
     Condition enter = new Condition(spec.enter(), source);
     Optional<Condition> exit = spec.exit().map(text -> new Condition(text, source));
     return event -> {
-      if (exit.isPresent() && holds(exit.get(), event, spec)) {
+      if (event.failure().isPresent()) {
+        return kept(event, WhileRules.FAILED, "");
+      } else if (exit.isPresent() && holds(exit.get(), event, spec)) {
         return kept(event, SegmentRules.EXIT, "");
       }
       return holds(enter, event, spec) ? kept(event, SegmentRules.ENTER, "") : Optional.empty();
@@ -135,7 +138,7 @@ record UserComputation(List<Input> inputs, Rules rules) {
         spec,
         source -> {
           SignalValue value = new SignalValue(spec, source);
-          return event -> kept(event, 0, value.json(event.variables()));
+          return event -> kept(event, 0, value.json(event));
         },
         rules);
   }
@@ -167,7 +170,11 @@ record UserComputation(List<Input> inputs, Rules rules) {
   }
 
   private static String joinValue(ReadEvent event) {
-    return JoinRules.valueOf(event.user(), event.variables().get(CelExpression.EVENT));
+    return JoinRules.valueOf(
+        event.user(),
+        event.failure().isPresent()
+            ? Failures.ROW.toMap()
+            : event.variables().get(CelExpression.EVENT));
   }
 
   private static UserComputation of(

@@ -1,5 +1,8 @@
 package io.byssus.signals.values;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.byssus.model.ErrorValue;
 import io.byssus.replayer.streams.Keys;
 import io.byssus.signals.spec.AggregateSpec;
 import java.util.BitSet;
@@ -37,7 +40,7 @@ public final class PastValues {
    *
    * @param json the values
    * @param estimated whether they may include later commits, or lack rows that were deleted later
-   * @param incomplete whether they lack an input that could not be computed from a version
+   * @param incomplete whether they depend on a version that could not be evaluated
    */
   public record Result(String json, boolean estimated, boolean incomplete) {}
 
@@ -69,7 +72,12 @@ public final class PastValues {
     }
     List<String> values = fold.finish();
     return IntStream.range(0, values.size())
-        .mapToObj(i -> new Result(values.get(i), past.estimated.get(i), past.incomplete.get(i)))
+        .mapToObj(
+            i ->
+                new Result(
+                    values.get(i),
+                    past.estimated.get(i),
+                    past.incomplete.get(i) || ErrorValue.occursIn(values.get(i).getBytes(UTF_8))))
         .toList();
   }
 
@@ -100,7 +108,7 @@ public final class PastValues {
         estimated.set(first, Math.max(first, fold.firstAfter(lastMs)));
         sinceMs = ItemVersion.ALWAYS;
       }
-      if (!version.inputs().problems().isEmpty()) {
+      if (version.inputs().isIncomplete()) {
         int first = fold.firstAfter(Math.max(sinceMs, version.timeMs()));
         long lastMs =
             spec.isOverTable() ? untilMs : Math.min(untilMs, version.timeMs() + spec.longestMs());

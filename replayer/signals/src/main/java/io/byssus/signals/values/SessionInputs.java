@@ -5,12 +5,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.byssus.expressions.JsonNumbers;
 import io.byssus.expressions.JsonValues;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
  * What one event contributes to the values of its session or Aggregate: a line for each value. A
- * line is JSON, or {@link #ABSENT}, or a {@link #problem}.
+ * line is JSON, or {@link #ABSENT}, or a {@link #failure}.
  */
 public final class SessionInputs {
   /** The line of a value to which the event contributes nothing. */
@@ -21,7 +23,11 @@ public final class SessionInputs {
 
   private static final String SEPARATOR = "\n";
 
+  /** Begins each line without an input. Up to release 5, such a line was left out of its value. */
   private static final String PROBLEM = "!";
+
+  private static final String FAILED = "!!";
+  private static final String FAILED_ROW = "!*";
 
   private final List<String> lines;
 
@@ -47,9 +53,27 @@ public final class SessionInputs {
     return new String(JsonValues.write(JsonNumbers.canonical(input)), UTF_8);
   }
 
-  /** The line of an input that cannot be computed. */
-  public static String problem(String why) {
-    return PROBLEM + why.replace(SEPARATOR, " ");
+  /** The line of an input that cannot be computed, which makes its value an error. */
+  public static String failure(String why) {
+    return FAILED + why.replace(SEPARATOR, " ");
+  }
+
+  /** The lines of a row that may or may not count, which makes all values errors. */
+  public static List<String> failedRow(int values) {
+    return Collections.nCopies(Math.max(1, values), FAILED_ROW);
+  }
+
+  boolean isFailedRow() {
+    return !lines.isEmpty() && lines.get(0).equals(FAILED_ROW);
+  }
+
+  boolean hasFailed(int value) {
+    return lines.get(value).startsWith(FAILED);
+  }
+
+  /** Whether any input could not be computed. */
+  boolean isIncomplete() {
+    return lines.stream().anyMatch(line -> line.startsWith(PROBLEM));
   }
 
   /** The value of a {@code KeptEvent}. */
@@ -63,11 +87,17 @@ public final class SessionInputs {
     return line.equals(ABSENT) || line.startsWith(PROBLEM) ? null : line;
   }
 
-  public List<String> problems() {
-    return lines.stream()
-        .filter(line -> line.startsWith(PROBLEM))
-        .map(line -> line.substring(PROBLEM.length()))
-        .toList();
+  /** The text of a dead letter about the {@link #failure}s; empty if there are none. */
+  public Optional<String> problem() {
+    List<String> causes =
+        lines.stream()
+            .filter(line -> line.startsWith(FAILED))
+            .map(line -> line.substring(FAILED.length()))
+            .toList();
+    return causes.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "these values are errors until the row is corrected: " + String.join("; ", causes));
   }
 
   /** These inputs, completed by those of an earlier copy of the event. */
@@ -77,7 +107,7 @@ public final class SessionInputs {
     }
     return new SessionInputs(
         IntStream.range(0, lines.size())
-            .mapToObj(i -> (get(i) == null ? earlier : this).lines.get(i))
+            .mapToObj(i -> (lines.get(i).equals(ABSENT) ? earlier : this).lines.get(i))
             .toList());
   }
 

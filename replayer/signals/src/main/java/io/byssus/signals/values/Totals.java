@@ -18,6 +18,7 @@ public final class Totals {
   private final List<Integer> indexes = new ArrayList<>();
 
   private final String suffix;
+  private final Failures failures = new Failures();
   private long count;
 
   /** Finds the input that takes the place of one that was removed from a list of the newest. */
@@ -59,10 +60,17 @@ public final class Totals {
     return count;
   }
 
+  /** The items that could not be evaluated, which {@link #write} does not include. */
+  public Failures failures() {
+    return failures;
+  }
+
   /** Replaces the item at a position; either input is null if there is no item. */
   public void replace(
       byte[] position, SessionInputs before, SessionInputs after, Predecessors predecessors) {
     count += (after == null ? 0 : 1) - (before == null ? 0 : 1);
+    failures.count(before, -1);
+    failures.count(after, 1);
     for (int n = 0; n < aggregates.size(); n++) {
       int i = indexes.get(n);
       String removed = before == null ? null : before.get(i);
@@ -90,13 +98,13 @@ public final class Totals {
       Totals totals = windows.get(w);
       String suffix = totals.suffix;
       json.append(w == 0 ? "{\"count" : ",\"count").append(suffix).append("\":");
-      json.append(totals.count);
+      json.append(totals.failures.countJson(totals.count));
       for (int i = 0; i < totals.aggregates.size(); i++) {
         json.append(",\"")
             .append(totals.values.get(totals.indexes.get(i)).name())
             .append(suffix)
             .append("\":");
-        json.append(totals.aggregates.get(i).json());
+        json.append(totals.failures.json(totals.indexes.get(i), totals.aggregates.get(i)::json));
       }
     }
     return json.append('}').toString();

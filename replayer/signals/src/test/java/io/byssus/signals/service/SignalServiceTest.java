@@ -13,8 +13,10 @@ import io.byssus.clustermap.PeerCredentials;
 import io.byssus.definitions.family.StoreReads;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
+import io.byssus.model.ResultConditions;
 import io.byssus.proto.internal.v1.ClusterMap;
 import io.byssus.proto.internal.v1.ListStoredDefinitionsResponse;
+import io.byssus.proto.kv.v1.Consistency;
 import io.byssus.proto.kv.v1.GetRequest;
 import io.byssus.proto.kv.v1.GetResponse;
 import io.byssus.proto.kv.v1.Key;
@@ -24,6 +26,7 @@ import io.byssus.proto.kv.v1.MultiScanRequest;
 import io.byssus.proto.kv.v1.MultiScanResponse;
 import io.byssus.proto.kv.v1.NamespaceRecord;
 import io.byssus.proto.kv.v1.Record;
+import io.byssus.proto.kv.v1.ResultCondition;
 import io.byssus.proto.kv.v1.ScanRecord;
 import io.byssus.proto.kv.v1.ScanRequest;
 import io.byssus.proto.kv.v1.ScanResponse;
@@ -42,16 +45,20 @@ import io.byssus.proto.signals.v1.UserResults;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.signals.forget.ForgetRequestWriter;
 import io.byssus.signals.spec.SignalKey;
+import io.byssus.signals.values.Failures;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -62,6 +69,7 @@ final class SignalServiceTest {
   /** Answers in pages of three records: less than the store does. */
   private static final class FakeReads implements StoreReads {
     private final TreeMap<String, String> records = new TreeMap<>();
+    private final Set<String> failed = new TreeSet<>();
     private String member = "{}";
     private int splitIncarnation;
 
@@ -72,7 +80,11 @@ final class SignalServiceTest {
 
     @Override
     public CompletableFuture<GetResponse> get(GetRequest request) {
-      throw new AssertionError("queries only scan");
+      var response = GetResponse.newBuilder();
+      if (failed.contains(request.getKey().getPartitionKey().toStringUtf8())) {
+        response.getRecordBuilder().setValue(ByteString.copyFromUtf8(Failures.ROW.toJson()));
+      }
+      return CompletableFuture.completedFuture(response.build());
     }
 
     @Override
@@ -260,6 +272,68 @@ final class SignalServiceTest {
     assertEquals(List.of(90L), current("calendar: {unit: month, timeZone: UTC}", 100));
     assertEquals(List.of(), current("windows: {size: 1d}", 101));
     assertEquals(List.of(100L), current("gap: 1h", 200));
+  }
+
+  private static ClusterImage serving(Map<String, String> ownNames) {
+    var map = ClusterMap.newBuilder();
+    ownNames.forEach(
+        (name, own) ->
+            map.addNamespacesBuilder()
+                .setServedAs(name)
+                .getRulesBuilder()
+                .setNamespaceId(map.getNamespacesCount())
+                .setName(own));
+    return ClusterImage.of(map.build());
+  }
+
+  @Test
+  void everyKeyOfAnAggregateIsIncompleteWhileARowHasNoKey() {
+    var stored = ListStoredDefinitionsResponse.newBuilder();
+    stored
+        .addDefinitionsBuilder()
+        .addGenerationsBuilder()
+        .setNumber(7)
+        .setYaml("{metadata: {name: a}, spec: {from: shop, table: shop.t, by: row.k}}");
+    ClusterImage map = serving(Map.of("a", "_values-a-7"));
+    var values = new AggregateValues(reads, () -> map, page -> stored.build(), Clock.systemUTC());
+    var request = GetValuesRequest.newBuilder().addNames("a").addKeys("ada");
+    request.getOptionsBuilder().setConsistency(Consistency.LINEARIZABLE);
+    assertFalse(values.get(request.build(), Runnable::run).join().hasResultCondition());
+
+    reads.failed.add(SignalKey.UNASSIGNED);
+    assertIncomplete(
+        "every result of a",
+        values.get(request.build(), Runnable::run).join().getResultCondition());
+  }
+
+  @Test
+  void readsOfASegmentStateThatAMembershipIsUnknown() {
+    ClusterImage map = serving(Map.of("s", "_segment-s-7", "s-members", "_members-s-7"));
+    Function<String, ResultCondition> query =
+        name -> {
+          var request = QueryRequest.newBuilder().addNames(name).addUsers("ada").build();
+          return new ResultQuery(reads, request, Optional.empty())
+              .run(age -> new FailedRows(reads).checkSegments(map, request, age))
+              .join()
+              .getResultCondition();
+        };
+    reads.failed.add("bob");
+    assertEquals(ResultConditions.NONE, query.apply("s"));
+    reads.failed.add("ada");
+    assertIncomplete("the membership of 'ada'", query.apply("s"));
+    reads.failed.add(SignalKey.UNASSIGNED);
+    assertIncomplete("every result of s-members", query.apply("s-members"));
+
+    reads.member = Failures.ROW.toJson();
+    ListMembersResponse page =
+        new MemberList(reads, ListMembersRequest.newBuilder().setSegment("s").build()).run().join();
+    assertEquals(0, page.getMembersCount());
+    assertIncomplete("the membership of '0-0'", page.getResultCondition());
+  }
+
+  private static void assertIncomplete(String reason, ResultCondition condition) {
+    assertEquals(ResultCondition.Code.INCOMPLETE, condition.getCode());
+    assertTrue(condition.getReason().startsWith(reason), condition::getReason);
   }
 
   @Test

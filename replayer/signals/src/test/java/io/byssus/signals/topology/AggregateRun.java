@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.byssus.definitions.yaml.Definitions;
+import io.byssus.model.ErrorValue;
 import io.byssus.proto.signals.v1.KeyValues;
 import io.byssus.signals.events.EventPlugins;
 import io.byssus.signals.service.ServedAggregate;
@@ -31,7 +32,7 @@ final class AggregateRun implements AutoCloseable {
         AggregateSql.VALUES.replace("V.", settings.contains("over:") ? "event." : "row.");
     this.spec =
         Definitions.readStored(
-            "{apiVersion: byssus/v1, kind: Aggregate, metadata: {name: test}, spec: {%s, %s}}"
+            "{apiVersion: byssus/v1, kind: Aggregate, metadata: {name: test}, spec: {%s, %s, where: 6 / event.divisor > 0}}"
                 .formatted(settings, values),
             AggregateSpec.KIND);
     this.sql = sql;
@@ -50,7 +51,13 @@ final class AggregateRun implements AutoCloseable {
 
   /** The fields price and page; as in a captured table, a decimal is a string. */
   static String fields(String price, String page) {
-    return "\"price\":%s,\"page\":%s".formatted(quoted(price), quoted(page));
+    return "\"price\":%s,\"page\":%s,\"divisor\":%d"
+        .formatted(
+            AggregateSql.UNKNOWN_PRICE.equals(price)
+                ? new ErrorValue(ErrorValue.TOO_LARGE, "large").toJson()
+                : quoted(price),
+            quoted(page),
+            AggregateSql.UNFILTERABLE.equals(page) ? 0 : 1);
   }
 
   static String quoted(String text) {
@@ -62,12 +69,14 @@ final class AggregateRun implements AutoCloseable {
         .formatted(quoted(key), user, timeMs, id, fields(price, page));
   }
 
-  /** Processes an event that Kafka received at {@code arrivedMs}. */
+  /** Processes an event that Kafka received at {@code arrivedMs}. One that fails does not count. */
   void event(
       String key, String user, long timeMs, long id, String price, String page, long arrivedMs) {
     String json = json(key, user, timeMs, id, price, page);
     trial.add(TOPIC, TableLog.record(new byte[0], json.getBytes(UTF_8), arrivedMs));
-    sql.arrive(key, user, timeMs, id, price, page);
+    if (!AggregateSql.UNKNOWN_PRICE.equals(price) && !AggregateSql.UNFILTERABLE.equals(page)) {
+      sql.arrive(key, user, timeMs, id, price, page);
+    }
   }
 
   private void deliver() {
@@ -103,7 +112,11 @@ final class AggregateRun implements AutoCloseable {
   }
 
   void verify() throws SQLException {
-    assertEquals(List.of(), trial.problems());
+    assertEquals(
+        List.of(),
+        trial.problems().stream()
+            .filter(why -> !why.contains("TOO_LARGE") && !why.contains("event.divisor"))
+            .toList());
     sql.verify(spec);
   }
 

@@ -3,8 +3,10 @@ package io.byssus.signals.topology;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.google.common.collect.Maps;
 import io.byssus.expressions.JsonNumbers;
 import io.byssus.expressions.JsonValues;
+import io.byssus.model.ErrorValue;
 import io.byssus.signals.spec.AggregateSpec;
 import java.math.BigDecimal;
 import java.math.MathContext;
@@ -17,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Computes the values of an Aggregate in DuckDB, and compares observations with them. */
 final class AggregateSql implements AutoCloseable {
@@ -30,10 +33,19 @@ final class AggregateSql implements AutoCloseable {
         {name: recent, compute: last, of: V.page, most: 2}]
       """;
 
+  /** The price of a row in which capture has replaced it by an error value. */
+  static final String UNKNOWN_PRICE = "unknown";
+
+  /** The page of a row on which the definition's filter fails. */
+  static final String UNFILTERABLE = "unfilterable";
+
+  private static final Set<String> OF_PRICE = Set.of("priced", "total", "mean", "low", "high");
+
   private static final String QUERY =
       """
       WITH known AS (
-        SELECT * FROM probes p JOIN arrivals a ON a.k = p.key AND a.n < p.seen),
+        SELECT * REPLACE (TRY_CAST(price AS DECIMAL(18, 2)) AS price), price = 'unknown' AS unknown
+        FROM probes p JOIN arrivals a ON a.k = p.key AND a.n < p.seen),
       inside AS (
         SELECT * FROM known
         WHERE NOT EXISTS (
@@ -48,12 +60,14 @@ final class AggregateSql implements AutoCloseable {
       totals AS (
         SELECT probe, count(*) AS items, count(price) AS priced, sum(price) AS total,
           min(price) AS low, max(price) AS high, min(page) AS smallest, count(DISTINCT page) AS pages,
+          bool_or(unknown) AS unknown, bool_or(page = 'unfilterable') AS unfilterable,
           (list(page ORDER BY t DESC, usr DESC, id DESC) FILTER (page IS NOT NULL))[:2] AS recent
         FROM inside GROUP BY ALL)
       SELECT coalesce(total, 0), coalesce(priced, 0), json_object(
         'count', coalesce(items, 0), 'priced', coalesce(priced, 0), 'total', coalesce(total, 0),
         'low', low, 'high', high, 'first', smallest, 'pages', coalesce(pages, 0),
-        'best', coalesce(best, []), 'recent', coalesce(recent, []))::VARCHAR
+        'best', coalesce(best, []), 'recent', coalesce(recent, []))::VARCHAR,
+        unknown, unfilterable
       FROM probes LEFT JOIN totals USING (probe) LEFT JOIN tops USING (probe) ORDER BY probe
       """;
 
@@ -100,7 +114,7 @@ final class AggregateSql implements AutoCloseable {
     try (Statement statement = connection.createStatement()) {
       statement.execute(
           "CREATE OR REPLACE TABLE arrivals (n INT, k TEXT, usr TEXT, t BIGINT, id BIGINT, price"
-              + " DECIMAL(18, 2), page TEXT)");
+              + " TEXT, page TEXT)");
       statement.execute(
           "CREATE OR REPLACE TABLE probes (probe INT, key TEXT, until BIGINT, size BIGINT, seen"
               + " INT)");
@@ -110,7 +124,9 @@ final class AggregateSql implements AutoCloseable {
         for (Observation one : observations) {
           assertEquals(
               JsonNumbers.canonical(expected(spec, rows)),
-              JsonNumbers.canonical(parse(one.values())),
+              JsonNumbers.canonical(
+                  Maps.transformValues(
+                      parse(one.values()), value -> ErrorValue.is(value) ? "ERROR" : value)),
               one::toString);
         }
       }
@@ -128,8 +144,14 @@ final class AggregateSql implements AutoCloseable {
       // DuckDB's avg is a double.
       BigDecimal mean =
           count.signum() == 0 ? null : rows.getBigDecimal(1).divide(count, MathContext.DECIMAL64);
+      boolean unknown = rows.getBoolean(4);
+      boolean unfilterable = rows.getBoolean(5);
       parse("{\"mean\":" + mean + "," + rows.getString(3).substring(1))
-          .forEach((name, value) -> expected.put(name + suffix, value));
+          .forEach(
+              (name, value) ->
+                  expected.put(
+                      name + suffix,
+                      unfilterable || (unknown && OF_PRICE.contains(name)) ? "ERROR" : value));
     }
     return expected;
   }

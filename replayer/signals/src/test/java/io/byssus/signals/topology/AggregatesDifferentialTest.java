@@ -121,11 +121,17 @@ final class AggregatesDifferentialTest {
   }
 
   private static String price(Random random) {
+    if (random.nextInt(25) == 0) {
+      return AggregateSql.UNKNOWN_PRICE;
+    }
     int cents = random.nextInt(-6, 12) * (random.nextBoolean() ? 25 : 1_000);
     return random.nextInt(5) == 0 ? null : BigDecimal.valueOf(cents, 2).toPlainString();
   }
 
   private static String page(Random random) {
+    if (random.nextInt(40) == 0) {
+      return AggregateSql.UNFILTERABLE;
+    }
     return random.nextInt(5) == 0 ? null : "p" + "x".repeat(random.nextInt(2)) + random.nextInt(3);
   }
 

@@ -71,13 +71,14 @@ final class RefusedEventsTest {
   }
 
   @Test
-  void anUnusableInputIsReportedAndItsEventStillCounts() {
+  void anEventWithAnUnusableInputCountsInNoValue() {
     String spec =
         """
         gap: 1m
         values:
           - {name: total, compute: sum, of: event.price}
           - {name: pages, compute: last, of: event.page}
+          - {name: twice, compute: max, of: "event.price == 'free' ? 0 : event.price * 2"}
         """;
     try (var run = new TopologyRun("Session", spec, state)) {
       run.add("{\"user\":\"ann\",\"time\":0,\"page\":\"a\"}");
@@ -92,7 +93,8 @@ final class RefusedEventsTest {
       assertTrue(problems.get(0).endsWith("total: sum needs a number, got \"free\""));
       assertTrue(problems.get(1).contains("pages: it has 20002 bytes as JSON; the limit is 16384"));
       String session = run.rows().values().iterator().next();
-      assertTrue(session.endsWith("\"count\":4,\"total\":2,\"pages\":[\"b\",\"a\"]}"), session);
+      assertTrue(
+          session.endsWith("\"count\":2,\"total\":0,\"pages\":[\"a\"],\"twice\":null}"), session);
     }
   }
 

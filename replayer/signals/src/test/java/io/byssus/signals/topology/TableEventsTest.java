@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.byssus.signals.spec.SignalKey;
 import io.byssus.signals.state.PartitionState;
 import io.byssus.signals.topology.TopologyTrial.Change;
+import io.byssus.signals.values.Failures;
 import io.byssus.tables.ControlRecords;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableRecord;
@@ -124,7 +125,7 @@ final class TableEventsTest {
   }
 
   @Test
-  void aRowThatIsTooLargeOrUnreadableIsADeadLetterAndEndsItsVersion() {
+  void aRowThatIsTooLargeOrUnreadableIsADeadLetterAndIsJoinedAsAnError() {
     String join = "join: {" + FROM + "by: event.id, to: event.item, latest: true}";
     try (var run = run("Signal", "topic: clicks, value: 'joined[0].price', " + join)) {
       TopologyTrial trial = run.trial("test");
@@ -138,7 +139,11 @@ final class TableEventsTest {
       for (long afterMs : new long[] {1_000, 3_000}) {
         run.add("clicks", json("{'user':'ada','item':1,'time':" + (BEGIN + afterMs) + "}"));
       }
-      assertEquals(List.of("ada 02:30:01.000Z/0-0 {'value':80}"), results(run, DAY));
+      assertEquals(
+          List.of(
+              "ada 02:30:01.000Z/0-0 {'value':80}",
+              "ada 02:30:03.000Z/0-1 " + Failures.ROW.toJson().replace('"', '\'')),
+          results(run, DAY));
       List<String> problems = trial.problems();
       assertEquals(2, problems.size(), problems::toString);
       assertTrue(problems.get(0).contains("the row has 2000000 bytes"), problems::toString);

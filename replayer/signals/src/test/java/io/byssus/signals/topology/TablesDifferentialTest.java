@@ -2,6 +2,7 @@ package io.byssus.signals.topology;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.google.common.collect.Maps;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.byssus.signals.epochs.Draft;
@@ -14,10 +15,16 @@ import io.byssus.tables.TableRecordReader;
 import io.byssus.testkit.RandomRuns;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.streams.test.TestRecord;
 import org.junit.jupiter.api.Tag;
@@ -61,6 +68,61 @@ final class TablesDifferentialTest {
                 MoreFiles.deleteRecursively(state, RecursiveDeleteOption.ALLOW_INSECURE);
               });
     }
+  }
+
+  /** A user is a member if a row matches. Otherwise a row that fails makes that unknown. */
+  @Test
+  void membershipsWithRowsThatFailEqualSql() throws SQLException {
+    try (Connection duckDb = DriverManager.getConnection("jdbc:duckdb:");
+        Statement sql = duckDb.createStatement()) {
+      RandomRuns.of("failed rows against DuckDB", 4, 200)
+          .run(
+              seed -> {
+                Path state = Files.createDirectory(folder.resolve("state"));
+                compareFailures(new Random(seed.random().nextLong()), state, sql);
+                MoreFiles.deleteRecursively(state, RecursiveDeleteOption.ALLOW_INSECURE);
+              });
+    }
+  }
+
+  private static void compareFailures(Random random, Path state, Statement sql)
+      throws SQLException {
+    String spec = "from: shop, table: shop.rows, user: row.k, while: int(row.n) > 0";
+    int budget = random.nextBoolean() ? 1 + random.nextInt(5) : PartitionState.STEP_BUDGET;
+    sql.execute("CREATE OR REPLACE TABLE t (id INT, k TEXT, n TEXT)");
+    try (var run = new FailedRowsTest.Run("Segment", spec, state, budget, random.nextBoolean())) {
+      for (int step = 0; step < 60; step++) {
+        int id = random.nextInt(6);
+        String user = List.of("'a'", "'a'", "'b'", "'c'", "''", "null").get(random.nextInt(6));
+        String n = List.of("'1'", "'0'", "'x'", "null").get(random.nextInt(4));
+        boolean deleted = random.nextInt(5) == 0;
+        run.write(id, deleted ? null : "{'k':%s,'n':%s}".formatted(user, n));
+        sql.execute("DELETE FROM t WHERE id = " + id);
+        if (!deleted) {
+          sql.execute("INSERT INTO t VALUES (%d, %s, %s)".formatted(id, user, n));
+        }
+        if (random.nextInt(3) == 0) {
+          assertEquals(
+              members(sql), Maps.transformValues(run.table(1), row -> !row.equals("ERROR")));
+        }
+      }
+    }
+  }
+
+  /** True for a member, and false if the membership is unknown. */
+  private static Map<String, Boolean> members(Statement sql) throws SQLException {
+    Map<String, Boolean> members = new TreeMap<>();
+    try (ResultSet rows =
+        sql.executeQuery(
+            """
+            SELECT if(k = '', 'byssus_error', k), bool_or(k <> '' AND TRY_CAST(n AS INT) > 0) FROM t
+            WHERE k IS NOT NULL AND n IS NOT NULL AND coalesce(TRY_CAST(n AS INT) > 0, true) GROUP BY 1
+            """)) {
+      while (rows.next()) {
+        members.put(rows.getString(1), rows.getBoolean(2));
+      }
+    }
+    return members;
   }
 
   private static void compareDraft(

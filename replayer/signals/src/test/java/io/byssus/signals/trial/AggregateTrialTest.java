@@ -87,14 +87,14 @@ final class AggregateTrialTest {
             event("ada", 1, "'2023-01-01T10:00:00Z'"),
             event("bob", 61, "9"),
             event("bob", 1, "[]"),
+            event("bob", 1, "9"),
             event("bob", 0, "9"));
     assertEquals(
         List.of(
-            "it is counted, but is left out of these values: v: max needs a number or a string, got"
-                + " []",
+            "line 4: v: max needs a number or a string, got []",
             "searching ada"
                 + " {'count_1m':2,'v_1m':'2023-01-01T10:00:00.5Z','until':'2023-11-14T22:13:20.001Z'}",
-            "searching bob {'count_1m':1,'v_1m':null,'until':'2023-11-14T22:13:20.001Z'}"),
+            "searching bob {'count_1m':1,'v_1m':9,'until':'2023-11-14T22:13:20.001Z'}"),
         lines.subList(0, 3));
     assertEquals(
         List.of("ada"),
@@ -173,16 +173,19 @@ final class AggregateTrialTest {
     List<String> expected = new ArrayList<>();
     if (reported) {
       expected.add(
-          "it is counted, but is left out of these values: total: the row has no column 'amout';"
-              + " correct 'of', or test the column with has()");
+          "these values are errors until the row is corrected: total: the row has no column"
+              + " 'amout'; correct 'of', or test the column with has()");
     }
-    expected.add("spending 7 {'count':1,'total':0}");
+    expected.add("spending 7 {'count':1,'total':" + (reported ? "ERROR" : "0") + "}");
     assertEquals(
         expected,
         run(
-            yaml("Aggregate", "spending", spec),
-            table,
-            "{'c':7,'amount':'2.50','discount':null,'details':{}}"));
+                yaml("Aggregate", "spending", spec),
+                table,
+                "{'c':7,'amount':'2.50','discount':null,'details':{}}")
+            .stream()
+            .map(line -> line.replaceFirst("\\{'byssus_error':[^}]*}}", "ERROR"))
+            .toList());
   }
 
   @Test

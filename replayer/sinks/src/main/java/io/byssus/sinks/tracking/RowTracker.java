@@ -274,6 +274,11 @@ public final class RowTracker {
     }
   }
 
+  /** A row's current output; empty if it has none. See {@link TrackedChange#before}. */
+  public Optional<ByteString> lastOutput(RowKey row) {
+    return Optional.of(get(storeKey(row))).filter(TrackedRow::exists).map(TrackedRow::output);
+  }
+
   /** Whether {@link #work} has something to do. */
   public boolean isBehind(long nowMs) {
     return dueMs() <= nowMs;

@@ -1,0 +1,291 @@
+package io.byssus.signals.topology;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.byssus.model.ErrorValue;
+import io.byssus.signals.epochs.Draft;
+import io.byssus.signals.state.PartitionState;
+import io.byssus.tables.TableRecord;
+import io.byssus.tables.TableRecordReader;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The results that depend on a row which cannot be evaluated are errors until it is corrected. */
+final class FailedRowsTest {
+  private static final long BEGIN_MS = 1_700_000_000_000L;
+  private static final String FROM = "from: shop, table: shop.rows, ";
+  private static final String SUM = "values: [{name: total, compute: sum, of: event.n}]";
+  private static final String LARGE = new ErrorValue(ErrorValue.TOO_LARGE, "large").toJson();
+
+  @TempDir private Path state;
+
+  /** One definition, and the tables that its results come to. */
+  static final class Run implements AutoCloseable {
+    private final ChainRun chain;
+    private final String topic;
+    private final boolean gated;
+    private final List<Map<String, String>> tables =
+        List.of(new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
+    private long nowMs = BEGIN_MS;
+
+    Run(String kind, String spec, Path state, int budget, boolean gated) {
+      String yaml =
+          "{apiVersion: byssus/v1, kind: %s, metadata: {name: test}, spec: {%s}}"
+              .formatted(kind, spec);
+      this.chain = new ChainRun(yaml, state, budget, gated);
+      this.topic = spec.contains("Aggregate/up") ? "Aggregate.up" : "shop.rows";
+      this.gated = gated;
+    }
+
+    /** Writes a row, or deletes it if {@code row} is null. */
+    void write(int id, String row) {
+      String json = row == null ? null : row.replace('\'', '"');
+      nowMs += 1_000;
+      chain
+          .trial("test")
+          .add(
+              topic,
+              topic.equals("shop.rows")
+                  ? TableLog.change(row == null ? "d" : "u", id, json, nowMs)
+                  : TableLog.result(id, json, nowMs));
+    }
+
+    /** Writes the record with which capture replaced a whole row up to release 5. */
+    void writeTooLarge(int id, int bytes) {
+      byte[] value = ("{\"op\":\"u\",\"after\":null,\"too_large\":" + bytes + "}").getBytes(UTF_8);
+      nowMs += 1_000;
+      chain.trial("test").add(topic, TableLog.record(TableLog.key(id), value, nowMs));
+    }
+
+    /** The values of a table by partition key, with ERROR for each error value. */
+    Map<String, String> table(int number) {
+      TopologyTrial trial = chain.trial("test");
+      trial.reach(gated ? Long.MIN_VALUE : nowMs + 100);
+      if (gated) {
+        trial
+            .drafts()
+            .forEach(
+                one ->
+                    apply(
+                        Draft.table(one.headers()),
+                        TableRecordReader.read(one.key(), one.value())));
+      } else {
+        trial.changes(number).forEach(change -> apply(number, change.record()));
+      }
+      return tables.get(number);
+    }
+
+    private void apply(int table, TableRecord record) {
+      if (record instanceof TableRecord.Written row) {
+        tables
+            .get(table)
+            .put(
+                row.key().partitionKey(),
+                row.row()
+                    .toStringUtf8()
+                    .replaceAll("\\{\"byssus_error\":\\{[^}]*}}", "ERROR")
+                    .replaceAll("\"(end|until)\":\"[^\"]*\",?|\"open\":\\w+,|\"", "")
+                    .replace(",}", "}"));
+      } else {
+        tables.get(table).remove(((TableRecord.Deleted) record).key().partitionKey());
+      }
+    }
+
+    List<String> problems() {
+      return chain.trial("test").problems();
+    }
+
+    @Override
+    public void close() {
+      chain.close();
+    }
+  }
+
+  private Run run(String kind, String spec, boolean gated) {
+    return new Run(kind, spec, state, PartitionState.STEP_BUDGET, gated);
+  }
+
+  private static void assertTable(String expected, Run run, int table) {
+    assertEquals(expected, run.table(table).toString());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aFailedInputAffectsItsValueAndAFailedFilterAllValuesOfTheKey(boolean gated) {
+    try (var run = run("Aggregate", FROM + "by: row.k, where: 6 / row.d > 0, " + SUM, gated)) {
+      run.write(1, "{'k':'a','d':1,'n':5}");
+      run.write(2, "{'k':'a','d':1,'n':null}");
+      run.write(3, "{'k':'a','d':null,'n':7}");
+      run.write(4, "{'k':'b','d':1,'n':1}");
+      assertTable("{a={count:2,total:5}, b={count:1,total:1}}", run, 0);
+      assertEquals(List.of(), run.problems());
+
+      run.write(2, "{'k':'a','d':1,'n':'free'}");
+      assertTable("{a={count:2,total:ERROR}, b={count:1,total:1}}", run, 0);
+      run.write(3, "{'k':'a','d':0,'n':7}");
+      assertTable("{a={count:ERROR,total:ERROR}, b={count:1,total:1}}", run, 0);
+      assertEquals(2, run.problems().size());
+
+      run.write(3, "{'k':'a','d':-1,'n':7}");
+      assertTable("{a={count:2,total:ERROR}, b={count:1,total:1}}", run, 0);
+      run.write(2, null);
+      assertTable("{a={count:1,total:5}, b={count:1,total:1}}", run, 0);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"''", "[]", "{'byssus_error':{'code':'TOO_LARGE','message':'m'}}"})
+  void aRowWithoutAUsableKeyIsUnassignedUntilItIsCorrected(String key) {
+    try (var run = run("Aggregate", FROM + "by: row.k", false)) {
+      run.write(1, "{'k':'a'}");
+      run.write(2, "{'k':" + key + "}");
+      assertTable("{a={count:1}, byssus_error={count:ERROR}}", run, 0);
+      assertEquals(1, run.problems().size());
+      run.write(2, "{'k':'a'}");
+      assertTable("{a={count:2}}", run, 0);
+    }
+  }
+
+  @Test
+  void aKeyThatIsComputedFromNullIsNoFailure() {
+    try (var run = run("Aggregate", FROM + "by: row.k + 1", false)) {
+      run.write(1, "{'k':null}");
+      assertTable("{}", run, 0);
+      assertEquals(List.of(), run.problems());
+    }
+  }
+
+  @Test
+  void anAbsentFieldOfAResultIsNoFailure() {
+    try (var run = run("Aggregate", "from: Aggregate/up, by: row.k, where: row.n > 0", false)) {
+      run.write(1, "{'k':'a'}");
+      run.write(2, "{'n':1}");
+      assertTable("{}", run, 0);
+      assertEquals(List.of(), run.problems());
+    }
+  }
+
+  @Test
+  void aRowThatWasReplacedByAMarkerIsNotDeleted() {
+    try (var run = run("Aggregate", FROM + "by: row.k, " + SUM, false)) {
+      run.write(1, "{'k':'a','n':5}");
+      run.write(2, "{'k':'a','n':900}");
+      for (int bytes : new int[] {2_000_000, 3_000_000}) {
+        run.writeTooLarge(2, bytes);
+        assertTable(
+            "{a={count:ERROR,total:ERROR}, byssus_error={count:ERROR,total:ERROR}}", run, 0);
+      }
+      run.write(2, "{'k':'b','n':900}");
+      assertTable("{a={count:1,total:5}, b={count:1,total:900}}", run, 0);
+
+      run.writeTooLarge(3, 2_000_000);
+      assertEquals("{count:ERROR,total:ERROR}", run.table(0).get("byssus_error"));
+      run.write(3, null);
+      assertEquals(2, run.table(0).size());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aMemberWhoseRowFailsDoesNotLeave(boolean gated) {
+    try (var run = run("Segment", FROM + "user: row.k, while: row.n > 0", gated)) {
+      run.write(1, "{'k':'a','n':1}");
+      String member = run.table(1).toString();
+      run.write(1, "{'k':'a','n':" + LARGE + "}");
+      assertTable("{a=ERROR}", run, 1);
+      run.writeTooLarge(1, 2_000_000);
+      assertTable("{a=ERROR, byssus_error=ERROR}", run, 1);
+      run.write(1, "{'k':'a','n':2}");
+      assertTable(member, run, 1);
+      assertTable("{a={move:entered}}", run, 2);
+    }
+  }
+
+  @Test
+  void anAggregateOfAnErrorValueIsAnError() {
+    try (var run = run("Aggregate", "from: Aggregate/up, by: row.k, " + SUM, false)) {
+      run.write(1, "{'k':'a','n':" + LARGE + "}");
+      run.write(2, "{'k':'b','n':1,'unused':" + LARGE + "}");
+      assertTable("{a={count:1,total:ERROR}, b={count:1,total:1}}", run, 0);
+      run.write(1, LARGE);
+      assertTable("{b={count:1,total:1}, byssus_error={count:ERROR,total:ERROR}}", run, 0);
+      run.write(1, "{'k':'b','n':2}");
+      assertTable("{b={count:2,total:3}}", run, 0);
+    }
+  }
+
+  @Test
+  void aWindowOfResultsHasAnUnassignedRowUntilItIsCorrected() {
+    try (var run = run("Aggregate", "from: Aggregate/up, by: event.k, over: [1h]", false)) {
+      run.write(1, "{'k':" + LARGE + ",'time':" + BEGIN_MS + "}");
+      run.write(2, "{'k':'a','time':" + LARGE + "}");
+      assertTable("{byssus_error={count_1h:ERROR}}", run, 0);
+      run.write(1, null);
+      assertTable("{byssus_error={count_1h:ERROR}}", run, 0);
+      run.write(2, "{'k':'a','time':" + BEGIN_MS + "}");
+      assertTable("{a={count_1h:1}}", run, 0);
+    }
+  }
+
+  @Test
+  void aWindowOfCapturedRowsHasAnUnassignedRowUntilItsKeyIsCorrected() {
+    try (var run = run("Aggregate", FROM + "by: event.k, over: [1h]", false)) {
+      String row = "{'user':'u','time':" + BEGIN_MS + ",'k':%s}";
+      run.write(1, row.formatted(LARGE));
+      assertTable("{byssus_error={count_1h:ERROR}}", run, 0);
+      run.write(1, row.formatted("'a'"));
+      assertTable("{a={count_1h:1}}", run, 0);
+    }
+  }
+
+  @Test
+  void aSessionKeepsItsErrorsWhenItMergesAndLosesThemWithTheCorrection() {
+    try (var run = run("Session", FROM + "gap: 10s, " + SUM, false)) {
+      String row = "{'user':'a','time':%d,'n':%s}";
+      run.write(1, row.formatted(BEGIN_MS - 40_000, 1));
+      run.write(2, row.formatted(BEGIN_MS - 39_000, 1));
+      run.write(3, row.formatted(BEGIN_MS - 24_000, "'free'"));
+      run.write(4, row.formatted(BEGIN_MS - 31_000, 1));
+      assertTable("{a={count:4,total:ERROR}}", run, 0);
+      run.write(3, row.formatted(BEGIN_MS - 24_000, 4));
+      assertTable("{a={count:4,total:7}}", run, 0);
+    }
+  }
+
+  @Test
+  void aSignalThatReadsAnErrorValueHasOneAsItsResult() {
+    try (var run = run("Signal", FROM + "value: event.n + 1", false)) {
+      String row = "{'user':'a','time':" + BEGIN_MS + ",'n':%s}";
+      run.write(1, row.formatted(LARGE));
+      assertTable("{a=ERROR}", run, 0);
+      assertTrue(run.problems().get(0).contains("TOO_LARGE"));
+      run.write(1, row.formatted(1));
+      assertTable("{a={value:2}}", run, 0);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"'d':0,'n':1", "'d':1,'n':{'byssus_error':{'code':'C','message':'m'}}"})
+  void aJoinTakesAFailedRowNeitherForAValueNorForNoMatch(String failed) {
+    String join = "by: event.k, to: event.k, where: 6 / event.d > 0, latest: true, unmatched: true";
+    String value = "value: \"size(joined) == 0 ? 0 : joined[0].n\"";
+    try (var run = run("Signal", "topic: clicks, join: {" + FROM + join + "}, " + value, false)) {
+      List<String> seen = new ArrayList<>();
+      run.chain.add("clicks", "{\"user\":\"a\",\"k\":7,\"time\":" + (BEGIN_MS + 60_000) + "}");
+      for (String fields : List.of(failed, "'d':1,'n':2", failed, "'d':-1,'n':2")) {
+        run.write(1, "{'k':7," + fields + "}");
+        seen.add(run.table(0).get("a"));
+      }
+      assertEquals(List.of("ERROR", "{value:2}", "ERROR", "{value:0}"), seen);
+    }
+  }
+}
