@@ -346,6 +346,11 @@ public final class OffsetBackup {
     return warnings.shown(CLOCK.millis());
   }
 
+  /** The changes that were skipped at any time. Does not block. */
+  public List<SkippedChanges> losses() {
+    return warnings.losses();
+  }
+
   /** The number of offsets that were found deleted unread in the last week. */
   public long deletedUnread() {
     return warnings.deletedUnread(CLOCK.millis());

@@ -107,16 +107,26 @@ final class StoredWarnings {
 
   /** One warning for each period, and one for all gaps. */
   List<String> shown(long nowMs) {
+    return losses(recentGaps(nowMs)).stream()
+        .filter(one -> one.isShown(nowMs))
+        .map(SkippedChanges::warning)
+        .toList();
+  }
+
+  /** As {@link #shown}, whatever their age. */
+  List<SkippedChanges> losses() {
+    return losses(List.copyOf(gaps.values()));
+  }
+
+  private List<SkippedChanges> losses(List<Gap> some) {
     List<SkippedChanges> all = mergedPeriods();
-    List<Gap> recent = recentGaps(nowMs);
-    if (!recent.isEmpty()) {
+    if (!some.isEmpty()) {
       String summary =
-          " (%d such gaps, with %d offsets in total)"
-              .formatted(recent.size(), deletedUnread(nowMs));
-      Gap last = Collections.max(recent, Comparator.comparingLong(Gap::foundMs));
-      all.add(last.skipped(recent.size() == 1 ? "" : summary));
+          " (%d such gaps, with %d offsets in total)".formatted(some.size(), offsets(some));
+      Gap last = Collections.max(some, Comparator.comparingLong(Gap::foundMs));
+      all.add(last.skipped(some.size() == 1 ? "" : summary));
     }
-    return all.stream().filter(one -> one.isShown(nowMs)).map(SkippedChanges::warning).toList();
+    return all;
   }
 
   /** Each replayer stores its own period for one incident, so those that overlap are merged. */
@@ -140,7 +150,11 @@ final class StoredWarnings {
   }
 
   long deletedUnread(long nowMs) {
-    return recentGaps(nowMs).stream().mapToLong(gap -> gap.end() - gap.start()).sum();
+    return offsets(recentGaps(nowMs));
+  }
+
+  private static long offsets(List<Gap> some) {
+    return some.stream().mapToLong(gap -> gap.end() - gap.start()).sum();
   }
 
   private List<Gap> recentGaps(long nowMs) {

@@ -19,16 +19,21 @@ public record SkippedChanges(long fromMs, long toMs, String reason) {
   public static final Duration LIFETIME = Duration.ofDays(7);
 
   private static final String PREFIX = "changes may have been skipped ";
+  private static final String LASTING = "results may be incomplete, because ";
   private static final Pattern WARNING =
       Pattern.compile(
-          PREFIX + "(?:between (\\S+) and|before) (\\S+): (.*)\\. This warning ends .*");
+          "(?:"
+              + LASTING
+              + ")?"
+              + PREFIX
+              + "(?:between (\\S+) and|before) (\\S+): (.*)\\. This warning ends .*");
 
   /** Whether a part's warning is a {@link #warning}. */
   public static boolean isWarning(String warning) {
     return warning.startsWith(PREFIX);
   }
 
-  /** Reads a {@link #warning}; empty for any other text. */
+  /** Reads a {@link #warning} or a {@link #lastingWarning}; empty for any other text. */
   public static Optional<SkippedChanges> parse(String warning) {
     return Optional.of(WARNING.matcher(warning))
         .filter(Matcher::matches)
@@ -48,6 +53,11 @@ public record SkippedChanges(long fromMs, long toMs, String reason) {
   /** The text for a part's warnings. */
   public String warning() {
     return summary() + ": " + reason + ". This warning ends a week after that period";
+  }
+
+  /** The text that follows the {@link #warning} while stored results lack the changes. */
+  public String lastingWarning() {
+    return LASTING + summary() + ": " + reason + ". This warning ends when those results expire";
   }
 
   /** The start of the warning, without the reason. The period is widened to whole seconds. */

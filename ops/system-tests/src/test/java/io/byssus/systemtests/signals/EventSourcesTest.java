@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.client.ByssusClient;
 import io.byssus.client.ByssusClientException;
+import io.byssus.client.ResultCondition;
+import io.byssus.client.ResultReport;
 import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.client.definitions.PartDescription;
 import io.byssus.client.signals.Signal;
@@ -30,6 +32,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Random;
 import java.util.stream.Stream;
@@ -327,6 +330,11 @@ final class EventSourcesTest {
               }
               String warning = "deleted offsets " + (46 - lost) + " to 45 of avro-0";
               assertTrue(warnings().toString().contains(warning));
+              var report = new ResultReport();
+              client.signals().reportTo(report).session("sums", "ada");
+              assertEquals(
+                  Optional.of(ResultCondition.Code.INPUT_LOST),
+                  report.condition().map(ResultCondition::code));
             });
   }
 

@@ -55,6 +55,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
   private final EventCounts counts = new EventCounts();
   private final StateCopies copies = new StateCopies();
   private final OffsetBackup backup;
+  private final CopyLosses copyLosses;
   private final ForgottenUsers forgotten;
   private final ExtraThreads threads;
   private final RunEnvironment environment;
@@ -111,6 +112,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
             new EventPlugins(context.plugins(), context.classes(), context.secrets()));
     this.clockTopics = context.kafka().topics(context.clusterName(), SignalClock.KAFKA_TIMEOUT);
     this.backup = new OffsetBackup(context.kafka(), context.clusterName(), names.application());
+    this.copyLosses = new CopyLosses(names, backup, context);
     this.environment = new RunEnvironment(context, forgotten, this::time, this::isLoading);
     environment.use(spec);
     this.eraser = new ResultEraser(names, plan, context, forgotten);
@@ -154,6 +156,8 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
 
   @Override
   public KafkaStreams prepare(Topics opened, Properties settings) throws InterruptedException {
+    // Reads stay marked until partitions are assigned, and on a replayer that gets none.
+    backup.loadWarnings();
     Retraction retraction =
         new RetractionDecider(opened, context).decide(names, plan.spec(), inputs);
     plan = plan.with(retraction);
@@ -233,6 +237,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
         markComplete(clock.get().time().earliest());
       }
       clock.ifPresent(known -> eraser.reached(streams, known.time().earliest()));
+      clock.ifPresent(known -> copyLosses.store(known.topics().warnings()));
     } catch (ExecutionException | KafkaException e) {
       // For example while Kafka Streams creates its topics.
       if (!(e.getCause() instanceof RetriableException)) {
@@ -306,7 +311,10 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
             .setLagRecords(meters.lag())
             .addAllWarnings(backup.warnings());
     events.addAllWarnings(environment.warnings()).addAllWarnings(historyWarnings);
-    clock.ifPresent(known -> events.addAllWarnings(known.topics().warnings()));
+    clock.stream()
+        .flatMap(known -> known.topics().warnings().stream())
+        .filter(warning -> !events.getWarningsList().contains(warning))
+        .forEach(events::addWarnings);
     eraser.warning().ifPresent(events::addWarnings);
     inheritance.warning(CLOCK.millis()).ifPresent(events::addWarnings);
     retractionWarning.ifPresent(events::addWarnings);
@@ -320,6 +328,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
               + counts.lastProblem());
     }
     GenerationReport.Builder report = GenerationReport.newBuilder();
+    new LostInput(plan.spec(), backup.losses()).addTo(report, events, CLOCK.millis());
     types.addTo(report, events);
     epochs.addTo(report, events);
     report.addParts(events).addAllParts(sink.parts()).setReady(sink.ready());
@@ -348,7 +357,9 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
     boolean hasState =
         SignalTopology.keepsEvents(plan.spec(), plan.retraction())
             || SignalTopology.tracksRows(plan.spec());
-    NextWork own = hasState ? loop.nextWork(opened) : NextWork.NONE;
+    NextWork own =
+        (hasState ? loop.nextWork(opened) : NextWork.NONE)
+            .and(new LostInput(plan.spec(), backup.losses()).nextWork(CLOCK.millis()));
     return epochs.loop().map(owner -> owner.nextWork(opened).and(own)).orElse(own);
   }
 
