@@ -1,9 +1,11 @@
 package io.byssus.cli.signals;
 
+import com.google.common.base.Suppliers;
 import io.byssus.cli.imports.WholeRow.Cell;
 import io.byssus.client.definitions.GenerationInput;
 import io.byssus.expressions.ValueType;
 import io.byssus.signals.spec.AggregateSpec;
+import io.byssus.signals.spec.SignalKey;
 import io.byssus.signals.spec.SpecTypes;
 import io.byssus.signals.values.Fold;
 import io.byssus.signals.values.PastValues;
@@ -12,9 +14,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * Looks up the past values of one generation of an Aggregate, and counts the labels whose values
@@ -24,12 +29,18 @@ final class AggregateLookup {
   /** From this share of labels without a match, the keys are probably wrong. */
   private static final int WARNING_PERCENT = 90;
 
+  private static final String ESTIMATED =
+      "may include later changes of rows or lack earlier ones, because ";
+  private static final String INCOMPLETE =
+      "depend on rows that could not be evaluated, as the aggregate's dead letters show";
+
   private final String name;
   private final AggregateSpec spec;
   private final String keyColumn;
   private final KnownPast past;
   private final boolean keepsVersions;
   private final ItemStore items;
+  private final Supplier<Boolean> hasUnassigned;
   private final AtomicLong estimated = new AtomicLong();
   private final AtomicLong incomplete = new AtomicLong();
   private final AtomicLong unmatched = new AtomicLong();
@@ -37,6 +48,13 @@ final class AggregateLookup {
 
   /** The smallest key without a match, so that the example does not depend on the threads. */
   private final AtomicReference<String> example = new AtomicReference<>();
+
+  /**
+   * The values of one label.
+   *
+   * @param doubt why they are not exact, as a predicate of "the values"
+   */
+  record Result(String json, Optional<String> doubt) {}
 
   /**
    * @param spec with the generation's types
@@ -50,6 +68,7 @@ final class AggregateLookup {
     this.past = past;
     this.keepsVersions = spec.events().stream().anyMatch(spec::keepsVersions);
     this.items = items;
+    this.hasUnassigned = Suppliers.memoize(() -> items.has(SignalKey.UNASSIGNED));
   }
 
   String name() {
@@ -70,10 +89,10 @@ final class AggregateLookup {
   }
 
   /** The values of a {@link #key} as JSON, for each label's time in ascending order. */
-  List<String> values(String key, List<Long> timesMs) {
+  List<Result> values(String key, List<Long> timesMs) {
     if (key.isEmpty()) {
       keyless.addAndGet(timesMs.size());
-      return Collections.nCopies(timesMs.size(), Fold.empty(spec));
+      return Collections.nCopies(timesMs.size(), new Result(Fold.empty(spec), Optional.empty()));
     }
     var found = new AtomicBoolean();
     List<PastValues.Result> results =
@@ -87,14 +106,30 @@ final class AggregateLookup {
       unmatched.addAndGet(timesMs.size());
       example.updateAndGet(other -> other == null || key.compareTo(other) < 0 ? key : other);
     }
-    for (int i = 0; i < results.size(); i++) {
-      boolean unknown =
-          past.isAfterStop(timesMs.get(i))
-              || (keepsVersions ? past.isInGap(timesMs.get(i)) : past.unversioned().isPresent());
-      incomplete.addAndGet(results.get(i).incomplete() ? 1 : 0);
-      estimated.addAndGet(unknown || results.get(i).estimated() ? 1 : 0);
-    }
-    return results.stream().map(PastValues.Result::json).toList();
+    List<PastValues.Result> unassigned =
+        hasUnassigned.get()
+            ? PastValues.read(spec, timesMs, past.fromMs(), items.of(SignalKey.UNASSIGNED))
+            : results;
+    return IntStream.range(0, results.size())
+        .mapToObj(i -> result(results.get(i), unassigned.get(i).incomplete(), timesMs.get(i)))
+        .toList();
+  }
+
+  private Result result(PastValues.Result values, boolean mayLackRows, long timeMs) {
+    boolean failed = values.incomplete() || mayLackRows;
+    boolean unknown =
+        values.estimated()
+            || past.isAfterStop(timeMs)
+            || (keepsVersions
+                ? past.isInGap(timeMs, 0)
+                : past.unversioned().isPresent() || past.isInGap(timeMs, spec.longestMs()));
+    incomplete.addAndGet(failed ? 1 : 0);
+    estimated.addAndGet(unknown ? 1 : 0);
+    return new Result(
+        values.json(),
+        unknown
+            ? Optional.of(ESTIMATED + whyUnknown())
+            : Optional.of(INCOMPLETE).filter(any -> failed));
   }
 
   /** The lines for standard error after this many labels. */
@@ -115,17 +150,14 @@ final class AggregateLookup {
     if (estimated.get() > 0) {
       lines.add(
           format(
-              "warning: %s: the values of %,d of %,d labels may include later changes of rows"
-                  + " or lack earlier ones, because %s",
-              name, estimated.get(), labels, whyUnknown()));
+              "warning: %s: the values of %,d of %,d labels %s",
+              name, estimated.get(), labels, ESTIMATED + whyUnknown()));
     }
     if (incomplete.get() > 0) {
       lines.add(
           format(
-              "warning: %1$s: the values of %2$,d of %3$,d labels omit rows for which an 'of'"
-                  + " failed, as for versions from before a column was renamed. The aggregate's"
-                  + " dead letters have the errors",
-              name, incomplete.get(), labels));
+              "warning: %s: the values of %,d of %,d labels %s",
+              name, incomplete.get(), labels, INCOMPLETE));
     }
     return lines;
   }
@@ -170,8 +202,10 @@ final class AggregateLookup {
             source ->
                 SpecTypes.isMutable(source)
                     ? "it keeps no earlier versions of results that it counts under another user"
-                    : "it keeps no earlier versions of a view that reads no captured table")
-        .orElseGet(past::limits);
+                    : "it keeps no earlier versions of "
+                        + source.name()
+                        + ", which reads no captured table")
+        .orElseGet(() -> past.limits(keepsVersions));
   }
 
   private static String format(String pattern, Object... arguments) {

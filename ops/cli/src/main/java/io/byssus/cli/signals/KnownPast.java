@@ -130,18 +130,21 @@ record KnownPast(
         .toList();
   }
 
-  boolean isInGap(long timeMs) {
-    return gaps.stream().anyMatch(gap -> gap.fromMs() < timeMs && timeMs <= gap.toMs());
+  /** Whether a gap overlaps the window of a size that ends at a time. */
+  boolean isInGap(long timeMs, long windowMs) {
+    return gaps.stream().anyMatch(gap -> gap.fromMs() < timeMs && timeMs - windowMs <= gap.toMs());
   }
 
   /** Which times are unknown, for a warning. */
-  String limits() {
-    var text =
-        new StringBuilder(
-                "the rows' versions are unknown before their first snapshot or the last rebuild of"
-                    + " an input, or before ")
-            .append(Instant.ofEpochMilli(fromMs));
-    gaps.forEach(gap -> text.append("; ").append(gap.summary()));
-    return text.toString();
+  String limits(boolean keepsVersions) {
+    List<String> parts = new ArrayList<>();
+    if (keepsVersions) {
+      parts.add(
+          "the rows' versions are unknown before their first snapshot or the last rebuild of an"
+              + " input, or before "
+              + Instant.ofEpochMilli(fromMs));
+    }
+    gaps.forEach(gap -> parts.add(gap.summary()));
+    return String.join("; ", parts);
   }
 }

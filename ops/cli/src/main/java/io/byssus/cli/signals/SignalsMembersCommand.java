@@ -23,7 +23,8 @@ import picocli.CommandLine.Parameters;
     name = "members",
     description = {
       "Lists the members of a segment, or checks whether a user is a member.",
-      "With USER, prints 'member' (exit code 0) or 'no member' (exit code 3)."
+      "With USER, prints 'member' (exit code 0) or 'no member' (exit code 3). If a row of the user"
+          + " could not be evaluated, the exit code is 6."
     },
     footer = {
       "",

@@ -82,6 +82,13 @@ final class TrainingOptions {
               + " command succeeds.")
   private Path output;
 
+  @Option(
+      names = "--allow-inexact",
+      description =
+          "Accept labels whose values may include later changes of rows, lack lost input, or"
+              + " contain error values. Without this option, such a label fails the command.")
+  private boolean allowInexact;
+
   private final Map<String, String> keyColumns = new HashMap<>();
   private TimeFormat timeFormat;
 
@@ -99,6 +106,9 @@ final class TrainingOptions {
     timeFormat = TimeFormat.of(timeUnit, timeZone);
     if (output != null && labels == null) {
       throw new IllegalArgumentException("--output needs --labels FILE");
+    }
+    if (allowInexact && labels == null) {
+      throw new IllegalArgumentException("--allow-inexact needs --labels FILE");
     }
     for (String text : keyColumnTexts) {
       int equals = text.indexOf('=');
@@ -205,7 +215,8 @@ final class TrainingOptions {
       aggregates.forEach(aggregate -> columns.add(aggregate.keyColumn()));
       try (WholeRows rows =
               WholeRows.open(labels, streams.in(), columns, Optional.ofNullable(encoding));
-          var set = new TrainingSet(aggregates, timeColumn, timeFormat, clock, sink)) {
+          var set =
+              new TrainingSet(aggregates, timeColumn, timeFormat, allowInexact, clock, sink)) {
         for (Optional<WholeRow> row = rows.next(); row.isPresent(); row = rows.next()) {
           if (set.add(row.get())) {
             OptionalInt percent = rows.percentRead();

@@ -12,7 +12,9 @@ import java.io.IOException;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +38,7 @@ final class TrainingSet implements AutoCloseable {
   private final Map<String, ValueType> appended;
   private final String timeColumn;
   private final TimeFormat timeFormat;
+  private final boolean allowInexact;
   private final Clock clock;
   private final Sink sink;
   private final ExecutorService scans = Threads.pool("training-set", THREADS);
@@ -66,12 +69,14 @@ final class TrainingSet implements AutoCloseable {
       List<AggregateLookup> aggregates,
       String timeColumn,
       TimeFormat timeFormat,
+      boolean allowInexact,
       Clock clock,
       Sink sink) {
     this.aggregates = aggregates;
     this.appended = appended(aggregates);
     this.timeColumn = timeColumn;
     this.timeFormat = timeFormat;
+    this.allowInexact = allowInexact;
     this.clock = clock;
     this.sink = sink;
   }
@@ -119,9 +124,13 @@ final class TrainingSet implements AutoCloseable {
           && batch.stream().noneMatch(label -> label.row().cells().containsKey(one.keyColumn()))) {
         throw noValue(batch.get(0).row(), one.keyColumn());
       }
-      append(one, sortByKey(one));
+      Map<WholeRow, String> doubts = Collections.synchronizedMap(new IdentityHashMap<>());
+      append(one, sortByKey(one), doubts);
       // After the scans, because items expire while they run.
       batch.forEach(label -> checkAge(one, label));
+      if (!allowInexact) {
+        batch.forEach(label -> checkExact(one, label.row(), doubts.get(label.row())));
+      }
     }
     sink.write(batch);
     written += batch.size();
@@ -165,7 +174,8 @@ final class TrainingSet implements AutoCloseable {
     }
   }
 
-  private void append(AggregateLookup aggregate, List<KeyedLabel> sorted)
+  private void append(
+      AggregateLookup aggregate, List<KeyedLabel> sorted, Map<WholeRow, String> doubts)
       throws InterruptedException {
     List<Runnable> passes = new ArrayList<>();
     long longestMs = aggregate.spec().isOverTable() ? Long.MAX_VALUE : aggregate.spec().longestMs();
@@ -177,7 +187,7 @@ final class TrainingSet implements AutoCloseable {
           || !sorted.get(end).key().equals(last.key())
           || sorted.get(end).timeMs() - last.timeMs() > longestMs) {
         List<KeyedLabel> labels = sorted.subList(start, end);
-        passes.add(() -> fold(aggregate, labels));
+        passes.add(() -> fold(aggregate, labels, doubts));
         start = end;
       }
     }
@@ -195,11 +205,14 @@ final class TrainingSet implements AutoCloseable {
     }
   }
 
-  private void fold(AggregateLookup aggregate, List<KeyedLabel> labels) {
-    List<String> results =
+  private void fold(
+      AggregateLookup aggregate, List<KeyedLabel> labels, Map<WholeRow, String> doubts) {
+    List<AggregateLookup.Result> results =
         aggregate.values(labels.get(0).key(), labels.stream().map(KeyedLabel::timeMs).toList());
     for (int i = 0; i < labels.size(); i++) {
-      String values = results.get(i);
+      String values = results.get(i).json();
+      WholeRow row = labels.get(i).label().row();
+      results.get(i).doubt().ifPresent(why -> doubts.put(row, why));
       StringBuilder line = labels.get(i).label().values().append(',');
       if (aggregates.size() == 1) {
         line.append(values, 1, values.length() - 1);
@@ -219,6 +232,15 @@ final class TrainingSet implements AutoCloseable {
           ("its time %s is older than 'keepFor' of Aggregate %s, so the events before it have"
                   + " expired. Remove the row, or raise 'keepFor' and wait for the rebuild")
               .formatted(label.time(), aggregate.name()));
+    }
+  }
+
+  private static void checkExact(AggregateLookup aggregate, WholeRow row, String doubt) {
+    if (doubt != null) {
+      throw invalid(
+          row,
+          "its values of Aggregate %s %s. Remove such labels, or accept them with --allow-inexact"
+              .formatted(aggregate.name(), doubt));
     }
   }
 

@@ -10,6 +10,7 @@ import io.byssus.clustermap.health.SkippedChanges;
 import io.byssus.expressions.ValueType;
 import io.byssus.model.ByssusException;
 import io.byssus.signals.spec.AggregateSpec;
+import io.byssus.signals.spec.SignalKey;
 import io.byssus.signals.spec.SpecTypes;
 import io.byssus.signals.values.ItemVersion;
 import io.byssus.signals.values.SessionInputs;
@@ -113,49 +114,77 @@ final class TrainingSetTest {
   }
 
   @Test
-  void labelsWhosePastIsUnknownAreCounted() throws Exception {
+  void labelsWhosePastIsUnknownFailUnlessTheyAreAccepted() throws Exception {
     String labels =
         "user,time\n7,%d\n7,%d\n7,%d".formatted(secondMs(10), secondMs(20), secondMs(30));
     var snapshot =
         new ItemVersion(
             0, "1", new SessionInputs(List.of()), secondMs(15), ItemVersion.CURRENT, true);
-    run.with("a", TABLE).item("7", snapshot).run(labels);
-    assertUncertain(1, "unknown before their first snapshot");
+    run.with("a", TABLE).item("7", snapshot);
+    assertUncertain(labels, 1, "unknown before their first snapshot");
 
     run.past = new KnownPast(secondMs(25), List.of(), Optional.empty(), true, Optional.empty());
-    run.run(labels);
-    assertUncertain(2, "or before 2026-01-01T03:40:25Z");
+    assertUncertain(labels, 2, "or before 2026-01-01T03:40:25Z");
 
     var gap = new SkippedChanges(secondMs(28), secondMs(31), "the log was purged");
     run.past = new KnownPast(0, List.of(gap), Optional.empty(), true, Optional.empty());
-    run.run(labels);
-    assertUncertain(2, "skipped between 2026-01-01T03:40:28Z and 2026-01-01T03:40:31Z");
+    assertUncertain(labels, 2, "skipped between 2026-01-01T03:40:28Z and 2026-01-01T03:40:31Z");
 
     run.past =
         new KnownPast(
             0, List.of(), Optional.of(new GenerationInput("Sink", "s", 1)), true, Optional.empty());
-    run.with("a", SPEC).event("7", secondMs(1)).run(labels);
-    assertUncertain(3, "the responses of Sink s");
+    run.with("a", SPEC).event("7", secondMs(1));
+    assertUncertain(labels, 3, "the responses of Sink s");
 
     var stop = new KnownPast.Stop(secondMs(25), "ChangeSource s is paused");
     run.past = new KnownPast(0, List.of(), Optional.empty(), true, Optional.of(stop));
-    run.run(labels);
-    assertUncertain(1, "ChangeSource s is paused");
+    assertUncertain(labels, 1, "ChangeSource s is paused");
+
+    var lost = new SkippedChanges(secondMs(12), secondMs(15), "Kafka deleted events");
+    run.past = new KnownPast(0, List.of(lost), Optional.empty(), false, Optional.empty());
+    assertUncertain(labels, 2, "because changes may have been skipped between");
     run.past = new KnownPast(0, List.of(), Optional.empty(), true, Optional.empty());
 
     AggregateSpec events =
         TrainingRun.spec("from: db, table: s.t, user: event.k, time: event.at, over: [1h]");
-    run.with("a", SpecTypes.apply(events, Optional.empty())).run(labels);
-    assertUncertain(3, "before cluster format 5");
+    run.with("a", SpecTypes.apply(events, Optional.empty()));
+    assertUncertain(labels, 3, "before cluster format 5");
+
+    run.with("a", TrainingRun.spec("from: Session/visits, over: [1h]"));
+    assertUncertain(labels, 3, "no earlier versions of Session/visits");
   }
 
-  private void assertUncertain(int labels, String why) {
+  private void assertUncertain(String labels, int count, String why) throws Exception {
+    assertInexact(labels, count, "may include later changes", why);
+  }
+
+  private void assertInexact(String labels, int count, String problem, String why)
+      throws Exception {
+    String error = assertThrows(ByssusException.class, () -> run.run(labels)).getMessage();
+    assertTrue(error.contains(why) && error.endsWith("with --allow-inexact"), error);
+
+    assertEquals(3, run.run(labels, "--allow-inexact").size());
     String warning = run.report().get(1);
     assertTrue(
-        warning.startsWith(
-                "warning: a: the values of " + labels + " of 3 labels may include later changes")
+        warning.startsWith("warning: a: the values of " + count + " of 3 labels " + problem)
             && warning.contains(why),
         warning);
+  }
+
+  @Test
+  void labelsThatDependOnAFailedRowFailUnlessTheyAreAccepted() throws Exception {
+    String labels =
+        "user,time\n7,%d\n7,%d\n7,%d".formatted(secondMs(10), secondMs(20), secondMs(30));
+    var failed = new SessionInputs(SessionInputs.failedRow(0));
+    run.with("a", TABLE)
+        .item("7", new ItemVersion(0, "1", failed, secondMs(15), secondMs(25), false));
+    assertInexact(labels, 1, "depend on rows", "dead letters");
+    assertTrue(run.run(labels, "--allow-inexact").get(1).contains("\"count\":{\"byssus_error\""));
+
+    run.item(
+        SignalKey.UNASSIGNED,
+        new ItemVersion(0, "2", failed, secondMs(25), ItemVersion.CURRENT, false));
+    assertInexact(labels, 2, "depend on rows", "dead letters");
   }
 
   @Test
