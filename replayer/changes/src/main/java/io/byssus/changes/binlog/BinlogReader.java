@@ -65,7 +65,8 @@ final class BinlogReader extends MariaDbStreamingChangeEventSource {
             () -> (ExactConnection) parts.connections().newConnection(),
             new LookAhead(this::secondClient),
             out,
-            parts.rechecks());
+            parts.rechecks(),
+            parts.unknownCascades());
     try (var prepared = new PreparedTransactions(out, parts.offsets());
         var closing =
             new Transactions(

@@ -71,6 +71,7 @@ final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetC
   private static final String LOGGED_AS = "mariadb-connector-task";
 
   private final Set<TableId> rechecks = ConcurrentHashMap.newKeySet();
+  private final Set<TableId> unknownCascades = ConcurrentHashMap.newKeySet();
   private MariaDbConnectorConfig config;
   private MariaDbTaskContext taskContext;
   private ChangeEventQueue<DataChangeEvent> queue;
@@ -264,6 +265,7 @@ final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetC
                     snapshots,
                     binlog,
                     rechecks,
+                    unknownCascades,
                     context.offsetStorageReader())),
             new MariaDbChangeEventSourceMetricsFactory(metrics),
             dispatcher,
@@ -328,6 +330,11 @@ final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetC
         copy.close();
       }
     }
+  }
+
+  @Override
+  public boolean missesCascades(TableName table) {
+    return unknownCascades.contains(id(table));
   }
 
   @Override

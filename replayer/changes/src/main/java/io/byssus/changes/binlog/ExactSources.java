@@ -39,6 +39,7 @@ final class ExactSources extends MariaDbChangeEventSourceFactory {
       SnapshotterService snapshots,
       BinaryLogClient binlog,
       Set<TableId> rechecks,
+      Set<TableId> unknownCascades,
       OffsetStorageReader offsets) {}
 
   private final Parts parts;

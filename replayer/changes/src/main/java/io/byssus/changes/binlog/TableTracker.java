@@ -1,5 +1,6 @@
 package io.byssus.changes.binlog;
 
+import com.google.common.collect.Sets;
 import io.byssus.changes.binlog.ColumnChange.Effect;
 import io.byssus.changes.binlog.Redefinition.Ahead;
 import io.byssus.changes.binlog.TableDefinition.ForeignKey;
@@ -49,6 +50,7 @@ final class TableTracker {
   private final LookAhead lookAhead;
   private final ChangeOutput out;
   private final Set<TableId> rechecks;
+  private final Set<TableId> unknownCascades;
   private final Backoff retry = Backoff.withoutJitter(MIN_RETRY, MAX_RETRY);
   private final Cascades cascades = new Cascades();
   private final Map<TableId, TableDefinition> newest = new HashMap<>();
@@ -65,18 +67,22 @@ final class TableTracker {
    * Creates a tracker.
    *
    * @param rechecks tables whose definition seems to differ from the catalog; other threads add
+   * @param unknownCascades receives the unreadable tables, and those that their changes reach;
+   *     other threads read it
    */
   TableTracker(
       ExactSchema schema,
       Supplier<ExactConnection> connections,
       LookAhead lookAhead,
       ChangeOutput out,
-      Set<TableId> rechecks) {
+      Set<TableId> rechecks,
+      Set<TableId> unknownCascades) {
     this.schema = schema;
     this.connections = connections;
     this.lookAhead = lookAhead;
     this.out = out;
     this.rechecks = rechecks;
+    this.unknownCascades = unknownCascades;
   }
 
   /** Reads all captured tables, to check the recovered definitions and to find foreign keys. */
@@ -173,7 +179,7 @@ final class TableTracker {
 
   /** Whether {@link #reach} has anything to do. */
   boolean isWaiting() {
-    return !pending.isEmpty() || !rechecks.isEmpty() || !unreadable.isEmpty();
+    return !pending.isEmpty() || !rechecks.isEmpty() || !unknownCascades.isEmpty();
   }
 
   /** Applies what the catalog showed for a position between transactions, or before it. */
@@ -225,6 +231,11 @@ final class TableTracker {
         }
       }
     }
+    unknownCascades.retainAll(reachedFromUnreadable());
+  }
+
+  private Set<TableId> reachedFromUnreadable() {
+    return Sets.union(unreadable, cascades.descendants(unreadable));
   }
 
   private void define(LoggedStatement statement, BinlogPosition end) throws InterruptedException {
@@ -373,6 +384,7 @@ final class TableTracker {
     } catch (SQLException e) {
       log.warn("Failed to read the definitions of {}: {}", tables, e.getMessage());
     }
+    unknownCascades.addAll(reachedFromUnreadable());
     if (unreadable.isEmpty()) {
       retry.reset();
     } else {

@@ -119,6 +119,14 @@ public interface ChangeStream {
     return false;
   }
 
+  /**
+   * Whether a table may receive cascades that the stream cannot detect, because the foreign keys on
+   * their way are unreadable. Its {@link TableNotice} is queued before this becomes false again.
+   */
+  default boolean missesCascades(TableName table) {
+    return false;
+  }
+
   /** Queries which of some tables have had DDL that no record has reported so far. */
   default Set<TableName> unreportedDdl(Collection<TableName> tables) throws DatabaseException {
     return Set.of();

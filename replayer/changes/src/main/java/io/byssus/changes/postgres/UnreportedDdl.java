@@ -25,6 +25,15 @@ final class UnreportedDdl {
         (SELECT sum(oid::bigint) FROM pg_publication_rel WHERE prrelid = c.oid),
         (SELECT sum(oid::bigint) FROM pg_publication_namespace),
         (SELECT sum(xmin::text::bigint) FROM pg_enum),
+        (WITH RECURSIVE used (oid) AS (
+           SELECT atttypid FROM pg_attribute WHERE attrelid = c.oid AND atttypid >= 16384
+           UNION SELECT nested.oid FROM used JOIN pg_type t USING (oid), LATERAL (
+             VALUES (t.typbasetype), (t.typelem)
+             UNION ALL SELECT atttypid FROM pg_attribute WHERE attrelid = t.typrelid
+             UNION ALL SELECT rngsubtype FROM pg_range WHERE t.oid IN (rngtypid, rngmultitypid))
+             AS nested (oid) WHERE nested.oid >= 16384)
+         SELECT sum(a.xmin::text::bigint)
+         FROM used JOIN pg_type t USING (oid) JOIN pg_attribute a ON attrelid = t.typrelid),
         (WITH RECURSIVE tree (oid) AS (SELECT c.oid WHERE c.relkind = 'p'
            UNION ALL SELECT inhrelid FROM tree, pg_inherits WHERE inhparent = tree.oid)
          SELECT sum((SELECT xmin::text::bigint FROM pg_class p WHERE p.oid = tree.oid)) FROM tree))

@@ -50,6 +50,9 @@ final class ProbeResponder {
     boolean reportDue;
     boolean reached;
 
+    /** A table whose cascades were undetectable at some time since the probe's arrival. */
+    Optional<TableName> missesCascades = Optional.empty();
+
     /** The tables that lacked changes once the end was reached; null until then. */
     List<TableName> unsettled;
 
@@ -101,7 +104,7 @@ final class ProbeResponder {
     for (Pending one : List.copyOf(pending.values())) {
       one.reached =
           one.reached || reached.computeIfAbsent(one.end, end -> end.isReached().test(taken));
-      Optional<Response> obstacle = advance(one);
+      Optional<Response> obstacle = advance(checkCascades(one));
       if (obstacle.isEmpty()) {
         pending.remove(one.probe.id());
         responses.add(one.probe.complete(one.end.positions()));
@@ -134,7 +137,7 @@ final class ProbeResponder {
               : added.stream().allMatch(Probe::passive) ? stream.passiveEnd() : stream.end();
       for (Probe probe : added) {
         end.ifPresentOrElse(
-            found -> pending.put(probe.id(), new Pending(probe, found, now)),
+            found -> pending.put(probe.id(), checkCascades(new Pending(probe, found, now))),
             () -> responses.add(probe.complete(List.of())));
       }
       return end;
@@ -165,6 +168,16 @@ final class ProbeResponder {
       one.unsettled = null;
       one.requests = -1;
       return held;
+    }
+    if (one.missesCascades.isPresent()) {
+      // The next repetition gets a new end, which follows the notice that has the table read again.
+      pending.computeIfPresent(one.probe.id(), (id, same) -> one.reportDue ? null : same);
+      return one.missesCascades.map(
+          table ->
+              one.probe.held(
+                  "it cannot read the foreign keys that lead to the table "
+                      + table
+                      + "; the capture user needs SELECT on every table that it references"));
     }
     if (one.unsettled == null) {
       if (tables.stream().anyMatch(stream::isSkipping)) {
@@ -214,6 +227,17 @@ final class ProbeResponder {
       log.debug("Failed to query the database's catalog", e);
       return false;
     }
+  }
+
+  private Pending checkCascades(Pending one) {
+    if (!one.probe.passive() && one.missesCascades.isEmpty()) {
+      one.missesCascades =
+          one.probe.tables().stream()
+              .map(Probe.Table::name)
+              .filter(stream::missesCascades)
+              .findFirst();
+    }
+    return one;
   }
 
   private List<TableName> stale(Probe probe) {

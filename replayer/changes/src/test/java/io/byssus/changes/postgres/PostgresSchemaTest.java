@@ -158,6 +158,24 @@ class PostgresSchemaTest {
   }
 
   @Test
+  void aWaitCoversAChangeToACompositeType() throws Exception {
+    server.execute(
+        "CREATE SCHEMA composite; SET search_path = composite",
+        "CREATE TYPE part AS (a int); CREATE TYPE whole AS (p part)",
+        "CREATE TABLE t (id int PRIMARY KEY, w whole[])",
+        "INSERT INTO t VALUES (1, ARRAY[ROW(ROW(1))::whole])");
+    try (var mirrors = new Mirrors(server, "composite.t").awaitReady()) {
+      for (int i = 0; i < 4; i++) {
+        long before = mirrors.snapshots("composite.t");
+        server.execute("ALTER TYPE composite.part ADD ATTRIBUTE b" + i + " int");
+        var probe = new SentProbe(mirrors.capture, "composite.t", false);
+        mirrors.until(() -> assertTrue(probe.isComplete()));
+        assertEquals(before + 1, mirrors.snapshots("composite.t"));
+      }
+    }
+  }
+
+  @Test
   void cutsAreAtCommitsAcrossDdlAndRowsThatAreReadAgain() throws Exception {
     server.execute(
         "CREATE SCHEMA cuts; SET search_path = cuts, public",

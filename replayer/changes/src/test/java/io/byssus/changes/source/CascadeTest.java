@@ -1,5 +1,6 @@
 package io.byssus.changes.source;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -7,10 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.byssus.mariadb.EmbeddedMariaDb;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.TableName;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -81,6 +85,39 @@ class CascadeTest {
       capture.until(is(key(1, 1)).and(r -> r.value() == null));
       assertFalse(capture.isReady());
       capture.until(r -> r.key().startsWith("{\"o\":11,"));
+    }
+  }
+
+  @Test
+  void aWaitDoesNotEndWhileAForeignKeyOnTheWayIsUnreadable() throws Exception {
+    create("unseen", 1);
+    database.execute(
+        "USE unseen",
+        "CREATE TABLE shops(id INT PRIMARY KEY)",
+        "INSERT INTO shops VALUES (1), (11)",
+        "ALTER TABLE orders ADD FOREIGN KEY (id) REFERENCES shops(id) ON DELETE CASCADE",
+        "CREATE USER unseen IDENTIFIED BY '" + EmbeddedMariaDb.CAPTURE_PASSWORD + "'",
+        "GRANT RELOAD, SHOW DATABASES, REPLICATION SLAVE, BINLOG MONITOR ON *.* TO unseen",
+        "GRANT SELECT ON unseen.items TO unseen");
+    try (var capture = Capture.of("unseen", Capture.spec(database, "unseen.items"))) {
+      capture.config().put("database.user", "unseen");
+      List<Capture.Written> records = new ArrayList<>(capture.untilReady());
+      database.execute("DELETE FROM unseen.shops WHERE id = 1");
+      var probe = new SentProbe(capture, "unseen.items", false);
+      ConditionFactory polling = await().atMost(Duration.ofMinutes(1)).pollInSameThread();
+      polling.until(
+          () -> {
+            records.addAll(capture.poll());
+            assertFalse(probe.isComplete());
+            return probe.heldBy().contains("foreign keys that lead to the table unseen.items");
+          });
+      database.execute("GRANT SELECT ON unseen.* TO unseen");
+      polling.until(
+          () -> {
+            records.addAll(capture.poll());
+            return probe.isComplete();
+          });
+      assertEquals(1, Mirror.of(new TableName("unseen", "items"), records).size());
     }
   }
 

@@ -16,6 +16,7 @@ public final class SentProbe {
   private final Probe probe;
   private long sendAt = System.nanoTime();
   private boolean complete;
+  private String heldBy = "";
 
   /** Replaces the capture's previous probe. */
   public SentProbe(Capture capture, String table, boolean passive) {
@@ -29,7 +30,13 @@ public final class SentProbe {
     if (json != null && json.length > 0) {
       Probe.Response response = CaptureJson.read(json, Probe.Response.class);
       complete |= response.id().equals(probe.id()) && response.heldBy().isEmpty();
+      heldBy = response.id().equals(probe.id()) ? response.heldBy() : heldBy;
     }
+  }
+
+  /** The obstacle that the last response has named. */
+  public String heldBy() {
+    return heldBy;
   }
 
   /** Whether a poll of the capture has completed the probe. Sends it if that is due. */

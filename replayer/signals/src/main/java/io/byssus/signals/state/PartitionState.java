@@ -31,6 +31,9 @@ public final class PartitionState {
   /** While it exists, all keys are scrubbed; holds the next key, and whether to start again. */
   private static final byte[] SCRUB = {(byte) 0xFE};
 
+  /** Holds {@link #deferredMs} until the timers up to that time have fired. */
+  private static final byte[] DEFERRED = {(byte) 0xFE, 1};
+
   private static final long FORMAT_CHECK_MS = Duration.ofSeconds(10).toMillis();
 
   /** Limits the memory of scans. Further keys with long lists take turns. */
@@ -55,6 +58,7 @@ public final class PartitionState {
   private boolean passKeepsRows;
 
   private boolean scrubbing;
+  private long deferredMs;
 
   /** Null unless {@link #await} was called and the work is not yet reported as done. */
   private DueWork awaited;
@@ -88,6 +92,8 @@ public final class PartitionState {
     this.output = output;
     this.passKeepsRows = environment.keepsRows();
     this.scrubbing = store.get(SCRUB) != null;
+    byte[] deferred = store.get(DEFERRED);
+    this.deferredMs = deferred == null ? Long.MIN_VALUE : Keys.number(deferred);
     if (firstKey(nextRow, AFTER_ROWS) == null) {
       endPass();
     }
@@ -113,6 +119,18 @@ public final class PartitionState {
       rules.toRow(event).ifPresent(kept -> update.row.add(kept, rules));
     }
     update.commit();
+    if (update.step.deferredMs > deferredMs && update.state.timerMs <= update.step.deferredMs) {
+      deferredMs = update.step.deferredMs;
+      store.put(DEFERRED, Keys.of(deferredMs));
+    }
+  }
+
+  /**
+   * The time up to which timers must fire before the results reflect all events so far. It comes
+   * from the events, so it can be ahead of every clock. {@link Long#MIN_VALUE} if there is none.
+   */
+  public long deferredMs() {
+    return deferredMs;
   }
 
   /** Applies a claim, as {@link #add} applies an event. */
@@ -207,6 +225,10 @@ public final class PartitionState {
       }
     } while ((scrubbing || isConverting() || timers.firstMs() <= Math.max(Step.AT_ONCE, nowMs))
         && mayContinue.getAsBoolean());
+    if (deferredMs != Long.MIN_VALUE && timers.firstMs() > deferredMs) {
+      deferredMs = Long.MIN_VALUE;
+      store.put(DEFERRED, null);
+    }
   }
 
   /** Begins to follow the present work that is due by a time, unless other work is followed. */

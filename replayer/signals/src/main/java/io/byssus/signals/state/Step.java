@@ -38,6 +38,9 @@ public final class Step {
   /** How many of the pending ranges of a {@link Backlog} this step has visited to their end. */
   int endedPasses;
 
+  /** The time up to which the key's timers must fire before its results reflect the event. */
+  long deferredMs = Long.MIN_VALUE;
+
   private final Map<Row, Result> results = new LinkedHashMap<>();
   private final List<Row> evictions = new ArrayList<>();
   private final List<Problem> problems = new ArrayList<>();

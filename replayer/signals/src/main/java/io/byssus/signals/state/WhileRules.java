@@ -121,6 +121,10 @@ public final class WhileRules extends Rules {
     Count old = Count.read(counts.get(time));
     counts.put(
         time, new Count(old.change() + (matches ? 1 : -1), old.rows(), old.move()).toBytes());
+    if (!gated && !matches) {
+      // The user leaves with the latest of the exits, which may have arrived first.
+      step.deferredMs = counts.floor(Keys.LAST).timeMs();
+    }
     outdated(state, step).add(time, Keys.LAST, step);
   }
 

@@ -216,6 +216,11 @@ public final class TopologyTrial implements AutoCloseable {
     return dueTimes().dueMs(new TopicPartition(APPLICATION + "-" + topic, 0));
   }
 
+  /** The time up to which a wait awaits this reader's timers. */
+  long deferredMs(String topic) {
+    return dueTimes().deferredMs(new TopicPartition(APPLICATION + "-" + topic, 0));
+  }
+
   /** The due times that the topology has published. */
   DueTimes dueTimes() {
     var bytes = new ByteArrayDeserializer();

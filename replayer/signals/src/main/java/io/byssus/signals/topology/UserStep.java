@@ -61,6 +61,8 @@ final class UserStep implements Processor<byte[], byte[], byte[], Outgoing>, Wor
   /** Negative until this instance of the task has published a due time. */
   private long publishedMs;
 
+  private long publishedDeferredMs;
+
   /** The latest time of a probe, and the latest time that a response has covered. */
   private long probedMs;
 
@@ -121,6 +123,7 @@ final class UserStep implements Processor<byte[], byte[], byte[], Outgoing>, Wor
     input = new TopicPartition(context.applicationId() + "-" + topic, context.taskId().partition());
     // After an aborted transaction, Streams initializes the same instance again.
     publishedMs = -1;
+    publishedDeferredMs = Long.MIN_VALUE;
     probedMs = Long.MIN_VALUE;
     respondedMs = Long.MIN_VALUE;
     schedule =
@@ -154,6 +157,10 @@ final class UserStep implements Processor<byte[], byte[], byte[], Outgoing>, Wor
     if (pendingMs != publishedMs) {
       publishedMs = pendingMs;
       sendTime(DueTimes.dueKey(input), pendingMs);
+    }
+    if (state.deferredMs() > publishedDeferredMs) {
+      publishedDeferredMs = state.deferredMs();
+      sendTime(DueTimes.deferredKey(input), publishedDeferredMs);
     }
   }
 

@@ -238,6 +238,27 @@ final class TableEventsTest {
   }
 
   @Test
+  void anExitThatIsAheadOfTheClockTellsWaitsItsTime() {
+    try (var run = run("Segment", FROM + "user: row.guest, while: row.active")) {
+      write(run, "r", 1, "{'guest':'ada','active':true}", 0);
+      write(run, "r", 2, "{'guest':'ada','active':true}", 0);
+      run.reach(BEGIN + 1_000);
+      List<Change> members = new ArrayList<>(run.changes("test", 1));
+      write(run, "d", 1, null, 30_000);
+      write(run, "d", 2, null, 20_000);
+      run.reach(BEGIN + 2_000);
+      members.addAll(run.changes("test", 1));
+      assertEquals(1, rows(members).size());
+
+      long awaitedMs = run.trial("test").deferredMs(SignalTopology.BY_USER);
+      assertEquals(BEGIN + 30_000, awaitedMs);
+      run.reach(awaitedMs);
+      members.addAll(run.changes("test", 1));
+      assertEquals(List.of(), rows(members));
+    }
+  }
+
+  @Test
   void twoDecimalColumnsAreComparedByValue() {
     try (var run = run("Segment", FROM + "user: row.guest, while: row.paid < row.total")) {
       write(run, "r", 1, "{'guest':'ada','paid':'9.00','total':'10.00'}", 0);

@@ -79,6 +79,11 @@ public final class DueTimes {
     return PROBE + " due " + read;
   }
 
+  /** The key of a partition's {@link #deferredMs}. */
+  public static String deferredKey(TopicPartition read) {
+    return PROBE + " deferred " + read;
+  }
+
   /** Reads the times that were written since the last call, and waits for open transactions. */
   void update(String application, Topics topics, KafkaClients kafka) {
     if (offset == 0 && !exist(application, topics)) {
@@ -107,6 +112,11 @@ public final class DueTimes {
   /** When the reader of a partition has work to do; 0 for now, and if it has published no time. */
   public long dueMs(TopicPartition read) {
     return times.getOrDefault(dueKey(read), 0L);
+  }
+
+  /** The time up to which a reader's timers must fire for the input that it has committed. */
+  public long deferredMs(TopicPartition read) {
+    return times.getOrDefault(deferredKey(read), Long.MIN_VALUE);
   }
 
   /** Whether the reader of a partition has responded to a probe with this time or a later one. */

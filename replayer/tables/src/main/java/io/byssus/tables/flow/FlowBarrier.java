@@ -48,6 +48,9 @@ public final class FlowBarrier {
   /** When that section's offsets passed; empty before that. */
   private OptionalLong reachedMs = OptionalLong.empty();
 
+  /** The time up to which that section's work is awaited; empty until its due times are read. */
+  private OptionalLong awaitedMs = OptionalLong.empty();
+
   private boolean probed;
   private long probeAt;
   private int knownFormat;
@@ -88,10 +91,11 @@ public final class FlowBarrier {
         }
         // Not the barrier's start: an earlier stage's results can have a later time than that.
         reachedMs = OptionalLong.of(time.millis());
+        awaitedMs = OptionalLong.empty();
         probed = false;
         probeAt = System.nanoTime() + PROBE_INTERVAL_NANOS;
       }
-      if (!isSettled(section.last, reachedMs.getAsLong())) {
+      if (!isSettled(section.last)) {
         return false;
       }
       reachedMs = OptionalLong.empty();
@@ -136,15 +140,24 @@ public final class FlowBarrier {
             .formatted(definition);
   }
 
-  private boolean isSettled(Stage stage, long timeMs) {
+  private boolean isSettled(Stage stage) {
     if (stage.deferred() == Deferred.NONE) {
       return true;
     }
     DueTimes due = dueTimes.computeIfAbsent(stage.group(), first -> new DueTimes());
     due.update(stage.group(), context.topics(), context.kafka());
     if (stage.deferred() == Deferred.PUBLISHED) {
-      return due.passed(timeMs);
+      return due.passed(reachedMs.getAsLong());
     }
+    if (awaitedMs.isEmpty()) {
+      // The clocks that timed the input may be ahead of this one.
+      awaitedMs =
+          OptionalLong.of(
+              stage.partitions().stream()
+                  .mapToLong(due::deferredMs)
+                  .reduce(reachedMs.getAsLong(), Math::max));
+    }
+    long timeMs = awaitedMs.getAsLong();
     List<TopicPartition> waiting =
         stage.partitions().stream().filter(one -> !due.responded(one, timeMs)).toList();
     if (waiting.isEmpty()) {

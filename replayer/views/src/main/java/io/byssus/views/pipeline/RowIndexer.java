@@ -141,7 +141,10 @@ public final class RowIndexer {
     return batches.stream().flatMap(batch -> moves(batch, mirrored).stream()).toList();
   }
 
-  /** A change that is older than the mirrored row is passed over: the newer one comes again. */
+  /**
+   * A change that is older than the mirrored row completes the newer change instead. Its writer may
+   * have stopped before it notified the documents, and a wait relies on this batch's offsets.
+   */
   private List<Move> moves(Changes batch, Map<RowId, StoredRow> mirrored) {
     List<RowState> latest = batch.latest;
     List<RowState> earlier = batch.earlier;
@@ -155,13 +158,13 @@ public final class RowIndexer {
     }
 
     List<Move> moves = new ArrayList<>();
-    for (RowState state : latest) {
-      Optional<StoredRow> stored = Optional.ofNullable(mirrored.get(state.row()));
+    for (RowState change : latest) {
+      Optional<StoredRow> stored = Optional.ofNullable(mirrored.get(change.row()));
       long version = stored.map(StoredRow::version).orElse(0L);
-      if (version > state.version()) {
-        continue;
-      }
-      Set<Reference> before = new LinkedHashSet<>();
+      boolean overtaken = version > change.version();
+      RowState state =
+          overtaken ? new RowState(change.row(), version, stored.orElseThrow().json()) : change;
+      Set<Reference> before = new LinkedHashSet<>(overtaken ? references(change) : Set.of());
       stored.ifPresent(
           found -> {
             before.addAll(references(state.row().table(), found.row().row()));

@@ -19,7 +19,7 @@ public final class ViewStages {
    * How often the indexers and the pagers are awaited. The search for a row's documents misses a
    * row above it that another indexer is moving, and relies on that indexer to notify them. The
    * same can happen to that indexer's search, once for each level of joins. One more pass covers a
-   * change that an indexer has skipped, because its predecessor had stored a newer one.
+   * newer change of the same row, which a replaced indexer can store meanwhile.
    */
   private static int passes(ViewSpec spec) {
     return 2 + depth(spec.joins());

@@ -2,11 +2,14 @@ package io.byssus.views.pipeline;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.byssus.tables.RowKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -20,6 +23,19 @@ class RowIndexerTest {
     view.sweep("orders", 1, affected -> computed.add(view.document(1)));
 
     assertEquals(List.of("none"), computed);
+  }
+
+  @Test
+  void aChangeThatAnotherOwnerHasOvertakenStillNotifiesItsDocuments() {
+    view.put("orders", 1, Map.of("c", 7), 10);
+    view.put("customer", 7, Map.of("name", "newer"), 10);
+    var older =
+        new RowState(view.row("customer", 7), 1, Optional.of(ByteString.copyFromUtf8("{}")));
+    List<RowKey> notified = new ArrayList<>();
+    new RowIndexer(view.plan, view, affected -> notified.addAll(affected.documents()), 10)
+        .index(List.of(new RowIndexer.Changes(List.of(older), List.of(), false)));
+    assertEquals(List.of(MemoryView.key(1)), notified);
+    assertTrue(view.document(1).contains("newer"));
   }
 
   @Test

@@ -11,7 +11,7 @@ enum ViewRule {
       "notifications are durable before the offset of the change is committed", 10),
   OLD_KEYS("documents of the keys that a row held before are notified, too", 4),
   OWED_KEYS("a mirrored row remembers the keys whose documents may not have been notified", 154),
-  SKIPPED_KEYS("keys of changes that a batch passes over count as held before", 32541),
+  SKIPPED_KEYS("keys of changes that a batch passes over count as held before", 92194),
   VERSIONED_ROWS("a mirrored row is not replaced by an older one", 15),
   VERSIONED_REFERENCES("a reference is not replaced by an older one", 838),
   COMPARED_WITH_EMITTED(
@@ -22,7 +22,7 @@ enum ViewRule {
       "documents and offsets are committed together, which fails for a replaced worker", 25),
   RESULT_VERSION("a served document is not replaced by one that was emitted before it", 34),
   DELETIONS_NOTIFY("deletions notify during a quiet first load, too", 15551),
-  WAIT_EACH_LEVEL("a wait passes the indexers and pagers again for each level of joins", 5552),
+  WAIT_EACH_LEVEL("a wait passes the indexers and pagers again for each level of joins", 23706),
   STOP_AT_CUT("documents are computed only while the rows are indexed exactly up to a cut", 0),
   COMPUTE_BEFORE_NEXT_CUT("an epoch starts only while no document is being computed", 0),
   ANNOUNCE_TARGET("an owner commits its target first, which fails if it was replaced", 239),
