@@ -27,6 +27,12 @@ class ClientTest(unittest.TestCase):
             time.sleep(0.1)
         self.assertEqual(expected, actual)
 
+    def test_a_record_has_the_age_of_its_replica(self) -> None:
+        self.notes.put("aged", "1")
+        records = [self.notes.get("aged"), self.notes.get_many(["aged"])["aged"], *self.notes.scan("aged")]
+        for record in records:
+            self.assertTrue(record and timedelta(0) <= record.age < timedelta(minutes=5))
+
     def test_another_client_reads_the_writes_of_many_threads(self) -> None:
         keys: list[byssus.Key] = [("pages", f"{i:04}") for i in range(1_001)]
         keys += [f"spread-{i}" for i in range(200)]

@@ -29,8 +29,14 @@ class Record:
     value: bytes
     version: int
     expires: datetime | None
-    # Not a field, so it does not affect comparisons or dataclasses.asdict.
+    # Not fields, so they do not affect comparisons or dataclasses.asdict.
     _exact_numbers = False
+    _age_ms = 0
+
+    @property
+    def age(self) -> timedelta:
+        """The replica that served the read had every write that is older than this."""
+        return timedelta(milliseconds=self._age_ms)
 
     @property
     def text(self) -> str:
@@ -82,7 +88,9 @@ class Namespace:
                 self._connection, self.name, after, "kv.v1.KvService/Get", request, kv.GetResponse
             )
         check.accept(found.context)
-        return self._record(request.key.sort_key, found.record) if found.HasField("record") else None
+        if not found.HasField("record"):
+            return None
+        return self._record(request.key.sort_key, found.record, found.context.age_ms)
 
     def get_many(
         self, keys: Iterable[Key], *, max_age: timedelta | None = None, report: ResultReport | None = None
@@ -98,11 +106,12 @@ class Namespace:
             response = self._session.read("MultiGet", request, kv.MultiGetResponse, timeout)
             for context in response.contexts:
                 check.accept(context)
+            age_ms = max((context.age_ms for context in response.contexts), default=0)
             results = response.results
             unread = []
             for key, sent, result in zip(some, request.keys, results, strict=True):
                 if result.HasField("record"):
-                    records[key] = self._record(sent.sort_key, result.record)
+                    records[key] = self._record(sent.sort_key, result.record, age_ms)
                 elif result.HasField("error"):
                     unread.append(key)
             if len(unread) == len(some):
@@ -138,7 +147,7 @@ class Namespace:
         while True:
             page = self._connection.retry(read_page)
             check.accept(page.context)
-            yield from (self._record(each.sort_key, each) for each in page.records)
+            yield from (self._record(each.sort_key, each, page.context.age_ms) for each in page.records)
             if not page.next_page_token:
                 return
             scan.page_token = page.next_page_token
@@ -186,9 +195,10 @@ class Namespace:
         )
         return self._session.write("Increment", request, idempotency_key).sums[0]
 
-    def _record(self, sort_key: bytes, stored: kv.Record | kv.ScanRecord) -> Record:
+    def _record(self, sort_key: bytes, stored: kv.Record | kv.ScanRecord, age_ms: int) -> Record:
         expires = from_millis(stored.expires_ms) if stored.expires_ms else None
         record = Record(sort_key, stored.value, stored.version, expires)
+        object.__setattr__(record, "_age_ms", age_ms)
         if self._exact_numbers:
             object.__setattr__(record, "_exact_numbers", True)
         return record

@@ -87,6 +87,7 @@ paths:
           headers:
             ETag: {schema: *text}
             X-Byssus-Session: {schema: *text}
+            X-Byssus-Age-Ms: {schema: *number, description: 'The replica had every write that is older than this'}
             X-Byssus-Result-Age-Ms: &resultAge {schema: *number, description: 'The results of a definition include every commit and event that is older than this'}
             X-Byssus-Result-Condition: &resultCondition {schema: *text, description: 'A code such as COLUMN_MISSING, if the results are not current or not complete'}
             X-Byssus-Result-Reason: &resultReason {schema: *text, description: 'The cause of that condition, percent-encoded'}

@@ -90,7 +90,7 @@ record BrowserPolicy(HttpConfig config, boolean enforced) {
               ACCESS_CONTROL_EXPOSE_HEADERS,
               "connect-content-encoding, x-request-id, x-byssus-session, idempotency-key, etag,"
                   + " retry-after, x-byssus-result-age-ms, x-byssus-result-condition,"
-                  + " x-byssus-result-reason")
+                  + " x-byssus-result-reason, x-byssus-age-ms")
           .setInt(ACCESS_CONTROL_MAX_AGE, PREFLIGHT_SECONDS);
     } else if (origin.isPresent() && !isSameOrigin(exchange, origin.get())) {
       throw new ByssusException(

@@ -12,6 +12,7 @@ import io.byssus.proto.kv.v1.GetRequest;
 import io.byssus.proto.kv.v1.GetResponse;
 import io.byssus.proto.kv.v1.MultiScanRequest;
 import io.byssus.proto.kv.v1.MultiScanResponse;
+import io.byssus.proto.kv.v1.ReadContext;
 import io.byssus.proto.kv.v1.ReadOptions;
 import io.byssus.proto.kv.v1.ResultCondition;
 import io.byssus.proto.kv.v1.ScanRecord;
@@ -64,6 +65,9 @@ final class PlainReads {
   }
 
   private static void addResultAge(HttpExchange exchange, Message read) {
+    if (read instanceof ReadContext replica) {
+      exchange.responseHeaders().set("x-byssus-age-ms", replica.getAgeMs());
+    }
     FieldDescriptor age = read.getDescriptorForType().findFieldByName(PlainJson.RESULT_AGE);
     if (age != null && read.hasField(age)) {
       exchange.responseHeaders().set("x-byssus-result-age-ms", read.getField(age));

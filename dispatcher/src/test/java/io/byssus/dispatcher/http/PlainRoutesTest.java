@@ -31,6 +31,12 @@ final class PlainRoutesTest {
   }
 
   @Test
+  void aReadReportsTheAgeOfItsReplica() throws IOException {
+    String age = send("GET", RECORD + "?consistency=eventual").headers().get("x-byssus-age-ms");
+    assertEquals(age, Long.toUnsignedString(Long.parseLong(age)));
+  }
+
+  @Test
   void aReadEvaluatesIfMatchBeforeIfNoneMatch() throws IOException {
     String tag = send("GET", RECORD).headers().get("etag");
     String otherHash = tag.replaceFirst("-.*", "-1\"");
