@@ -107,6 +107,9 @@ public final class Formats {
   /** The first format whose replayers take the default id of an event from its header. */
   public static final int KEYED_EVENTS = 6;
 
+  /** The first format whose log marks the start of a load, and the loss of a namespace's name. */
+  public static final int NAME_MARKS = 6;
+
   /** The highest format that this release reads, and writes once the cluster has reached it. */
   public static final int HIGHEST = 6;
 

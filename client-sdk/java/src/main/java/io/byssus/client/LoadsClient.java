@@ -1,6 +1,8 @@
 package io.byssus.client;
 
 import io.byssus.client.admin.NamespaceSwitch;
+import io.byssus.client.calls.CallFailure;
+import io.byssus.client.internal.Failures;
 import io.byssus.client.internal.RequestChecks;
 import io.byssus.client.internal.admin.NamespaceCodec;
 import io.byssus.client.internal.loads.FileLoad;
@@ -38,6 +40,9 @@ public final class LoadsClient {
 
   /** The leader lists the folder of a load that is resumed. */
   private static final Duration RESUME_TIMEOUT = Duration.ofMinutes(2);
+
+  /** The leader stops waiting for a slow dispatcher after half of this time. */
+  private static final Duration ROLLBACK_TIMEOUT = Duration.ofMinutes(1);
 
   private static final Set<ErrorCode> FILES_UNAVAILABLE =
       Set.of(
@@ -194,6 +199,7 @@ public final class LoadsClient {
    * running dispatcher uses the previous records.
    *
    * @throws NamespaceNotFoundException if no previous namespace is kept
+   * @throws DeadlineExceededException if the rollback was made, but a shard has not recorded it
    */
   public NamespaceSwitch rollBack(String namespace) {
     return rollBack(namespace, 0);
@@ -209,9 +215,17 @@ public final class LoadsClient {
     var method = ReplaceServiceGrpc.getRollBackNamespaceMethod();
     var request = RollBackNamespaceRequest.newBuilder().setNamespace(namespace).setToId(toId);
     var response = client.call(deadline, method, request.build());
-    // The leader holds each call for a while, and stops waiting for a dispatcher after 30 seconds.
+    long end = client.reads().calls().now() + ROLLBACK_TIMEOUT.toNanos();
+    // The leader holds each call for a while.
     SwitchProgress progress = response.getProgress();
     while (!progress.getWaitingFor().isEmpty()) {
+      if (client.reads().calls().now() - end >= 0) {
+        String message =
+            "namespace '%s' was rolled back, but that was not confirmed, because %s; see 'byssus status'"
+                .formatted(namespace, progress.getWaitingFor());
+        throw Failures.read(
+            CallFailure.local(ErrorCode.DEADLINE_PASSED, message), client.defaults().requestId());
+      }
       progress = client.call(deadline, method, request.setWaitOnly(true).build()).getProgress();
     }
     client.reads().directory().forget(namespace);

@@ -54,6 +54,7 @@ public final class NamespaceLoad implements AutoCloseable {
   private final ScheduledExecutorService renewals = Threads.scheduler("byssus-load-renewal", 1);
   private final Optional<FileLoad> files;
   private StreamedWriter ownWriter;
+  private boolean discardWrites;
 
   NamespaceLoad(
       ByssusClient client,
@@ -211,6 +212,14 @@ public final class NamespaceLoad implements AutoCloseable {
     }
   }
 
+  /**
+   * Lets {@link #commit} replace the namespace even if it has received writes since the load
+   * started. Those writes remain only in the previous table. Can follow a commit that they failed.
+   */
+  public void discardWrites() {
+    discardWrites = true;
+  }
+
   /** As {@link #commit(Consumer)}, without a report. */
   public NamespaceSwitch commit() {
     return commit(waitingFor -> {});
@@ -231,7 +240,7 @@ public final class NamespaceLoad implements AutoCloseable {
    *     each percent that they have built
    * @param waiting receives what the switch is waiting for, every few seconds
    * @throws RefusedException with the code {@code NAMESPACE_CHANGED} if the load can no longer be
-   *     committed
+   *     committed, or if the namespace has received writes; see {@link #discardWrites}
    * @throws DeadlineExceededException if the replicas or the control plane took too long
    */
   public NamespaceSwitch commit(Duration timeout, Consumer<String> waiting) {
@@ -242,14 +251,17 @@ public final class NamespaceLoad implements AutoCloseable {
     files.filter(FileLoad::isUploading).ifPresent(load -> explained(load::flush));
     long end = client.reads().calls().now() + Durations.nanos(timeout);
     long built = 0;
+    boolean switched = false;
     while (true) {
-      CommitFileLoadResponse response = files.map(FileLoad::commit).orElseGet(this::commitWrites);
+      CommitFileLoadResponse response =
+          files.map(load -> load.commit(discardWrites)).orElseGet(this::commitWrites);
       SwitchProgress progress = response.getProgress();
-      if (response.getWork().getDone() > built) {
+      boolean switchedBefore = switched;
+      switched = progress.getCurrent().getNamespaceId() == staging.id();
+      if (response.getWork().getDone() > built || switched != switchedBefore) {
         built = response.getWork().getDone();
         end = client.reads().calls().now() + Durations.nanos(timeout);
       }
-      boolean switched = progress.getCurrent().getNamespaceId() == staging.id();
       if (progress.getWaitingFor().isEmpty()) {
         suspend();
         client.reads().directory().forget(namespace);
@@ -261,11 +273,15 @@ public final class NamespaceLoad implements AutoCloseable {
         }
         return NamespaceCodec.switched(progress, true);
       }
-      if (!switched && client.reads().calls().now() - end >= 0) {
+      if (client.reads().calls().now() - end >= 0) {
         throw failure(
             ErrorCode.DEADLINE_PASSED,
-            "namespace '%s' was not replaced within %d s, because %s; see 'byssus status'"
-                .formatted(namespace, timeout.toSeconds(), progress.getWaitingFor()));
+            "namespace '%s' %s within %d s, because %s; see 'byssus status'"
+                .formatted(
+                    namespace,
+                    switched ? "was replaced, but that was not confirmed" : "was not replaced",
+                    timeout.toSeconds(),
+                    progress.getWaitingFor()));
       }
       waiting.accept(response.hasWork() ? response.getWork().getStep() : progress.getWaitingFor());
     }
@@ -273,7 +289,11 @@ public final class NamespaceLoad implements AutoCloseable {
 
   private CommitFileLoadResponse commitWrites() {
     var request =
-        CommitLoadRequest.newBuilder().setNamespace(namespace).setStagingId(staging.id()).build();
+        CommitLoadRequest.newBuilder()
+            .setNamespace(namespace)
+            .setStagingId(staging.id())
+            .setDiscardWrites(discardWrites)
+            .build();
     var response = client.call(deadline, ReplaceServiceGrpc.getCommitLoadMethod(), request);
     return CommitFileLoadResponse.newBuilder().setProgress(response.getProgress()).build();
   }

@@ -14,6 +14,7 @@ import io.byssus.proto.kv.v1.Consistency;
 import io.byssus.proto.kv.v1.Criticality;
 import io.byssus.proto.kv.v1.GetResponse;
 import io.byssus.proto.kv.v1.ReadContext;
+import io.byssus.proto.log.v1.NamespaceRules;
 import io.byssus.runtime.FaultPoint;
 import java.time.Clock;
 import java.time.Duration;
@@ -196,7 +197,13 @@ class HotRecordsTest {
 
   private static ReadLevel level(Consistency consistency, long maxStalenessMs) {
     return new ReadLevel(
-        consistency, maxStalenessMs, 0, 1_000, Criticality.CRITICALITY_UNSPECIFIED, false);
+        consistency,
+        maxStalenessMs,
+        0,
+        1_000,
+        Criticality.CRITICALITY_UNSPECIFIED,
+        false,
+        NamespaceRules.getDefaultInstance());
   }
 
   private void pass(long ms) {

@@ -14,6 +14,7 @@ import io.byssus.proto.kv.v1.Criticality;
 import io.byssus.proto.kv.v1.GetResponse;
 import io.byssus.proto.kv.v1.ReadContext;
 import io.byssus.proto.kv.v1.Record;
+import io.byssus.proto.log.v1.NamespaceRules;
 import io.byssus.testkit.Seed;
 import io.grpc.Context;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -183,7 +184,8 @@ class SharedReadsModelTest {
           0,
           cacheMs,
           Criticality.CRITICALITY_UNSPECIFIED,
-          random.nextInt(4) == 0);
+          random.nextInt(4) == 0,
+          NamespaceRules.getDefaultInstance());
     }
 
     private CompletableFuture<GetResponse> ask(

@@ -1,6 +1,7 @@
 package io.byssus.server;
 
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.clustermap.Replacements;
 import io.byssus.proto.internal.v1.NamespaceEntry;
 import io.byssus.proto.internal.v1.ReplicaReport;
 import io.byssus.proto.log.v1.NamespaceRules;
@@ -42,7 +43,16 @@ public final class LoadSeat {
 
   /** The rules of the marks to append. */
   public List<NamespaceRules> unmarked(ClusterImage map) {
-    return new PendingRules(map).of(replica);
+    // The model has only the marks that end a load.
+    return new PendingRules(map)
+        .of(replica).stream()
+            .filter(
+                rules ->
+                    map.namespace(rules.getNamespaceId())
+                        .filter(Replacements::isLoaded)
+                        .isPresent())
+            .filter(rules -> !replica.loads.contains(rules.getNamespaceId()))
+            .toList();
   }
 
   /** The heartbeat's report, without the pending loads. */

@@ -169,6 +169,44 @@ final class ReplaceCommandsTest {
   }
 
   @Test
+  void aReplaceDiscardsWritesOnlyIfThatIsAllowed() {
+    admin.admin().createNamespace("tolls");
+    Namespace tolls = admin.namespace("tolls");
+    tolls.put(Key.of("before"), "1");
+    try (NamespaceLoad early = admin.loads().start("tolls")) {
+      early.put(Key.of("early"), "2");
+      tolls.delete(Key.of("before"));
+      tolls.put(Key.of("during"), "3");
+      try (NamespaceLoad late = admin.loads().start("tolls")) {
+        assertCode(ErrorCode.NAMESPACE_CHANGED, early::commit);
+        assertEquals(Map.of("during", "3"), records("tolls", 0));
+        late.put(Key.of("late"), "4");
+        late.commit();
+      }
+    }
+    assertEquals(Map.of("late", "4"), records("tolls", 0));
+
+    String command = "import --replace --namespace tolls --value value";
+    byssus(6, "--discard-writes", writingWhileRead(tolls), command);
+    assertEquals(Map.of("late", "4", "during", "5"), records("tolls", 0));
+    byssus(0, "now serves", writingWhileRead(tolls), command + " --discard-writes");
+    assertEquals(Set.of("file"), Set.copyOf(records("tolls", 0).values()));
+  }
+
+  /** An input at whose end another client writes to the namespace. */
+  private static InputStream writingWhileRead(Namespace namespace) {
+    return new SequenceInputStream(
+        stream(HEADER + rows(0, 20_000, "file")),
+        new InputStream() {
+          @Override
+          public int read() {
+            namespace.put(Key.of("during"), "5");
+            return -1;
+          }
+        });
+  }
+
+  @Test
   void permissionsOnTheNameCoverItsOtherTables() {
     admin.admin().createNamespace("wages");
     admin.namespace("wages").put(Key.of("k"), "old");
@@ -281,6 +319,7 @@ final class ReplaceCommandsTest {
                   Key.of("k0"),
                   "loaded".getBytes(UTF_8),
                   OperationOptions.defaults().withVersion(5));
+              load.discardWrites();
               load.commit();
             }
             return -1;

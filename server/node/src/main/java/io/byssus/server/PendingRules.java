@@ -8,6 +8,7 @@ import io.byssus.proto.internal.v1.NamespaceEntry;
 import io.byssus.proto.internal.v1.Replacement;
 import io.byssus.proto.log.v1.NamespaceRules;
 import io.byssus.storage.ChangeReader;
+import io.byssus.storage.Shard;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -15,13 +16,14 @@ import java.util.stream.Stream;
 /**
  * Finds the namespaces whose change retention in a shard differs from that in the cluster map.
  * Rules normally reach a shard with the next write, but a change retention must also take effect on
- * a shard that receives none. So must the rules that mark the end of a bulk load, and the record
- * that announces its files.
+ * a shard that receives none. So must the rules that mark the start or end of a bulk load, or the
+ * loss of a name, and the record that announces a load's files.
  */
 final class PendingRules {
   private final ClusterImage map;
   private final List<NamespaceRules> retaining;
   private final List<NamespaceRules> loaded;
+  private final List<NamespaceRules> marked;
   private final List<NamespaceEntry> building;
 
   PendingRules(ClusterImage map) {
@@ -37,6 +39,12 @@ final class PendingRules {
             .filter(entry -> Replacements.isLoaded(entry) && ClusterImage.isActive(entry))
             .map(NamespaceEntry::getRules)
             .filter(rules -> rules.getVersion() >= Replacements.SEALED_VERSION)
+            .toList();
+    this.marked =
+        map.namespaces().stream()
+            .filter(ClusterImage::isActive)
+            .map(NamespaceEntry::getRules)
+            .filter(rules -> markVersion(rules) != 0)
             .toList();
     int incarnation = Math.max(1, map.cluster().map(Cluster::getIncarnation).orElse(0));
     this.building =
@@ -59,14 +67,24 @@ final class PendingRules {
   /** The rules to append to the log of a replica's shard. */
   List<NamespaceRules> of(Replica replica) {
     try {
-      return Stream.concat(
-              of(replica.open().changes()).stream(),
-              loaded.stream().filter(rules -> !replica.loads.contains(rules.getNamespaceId())))
+      Shard shard = replica.open();
+      return Stream.of(
+              of(shard.changes()).stream(),
+              loaded.stream().filter(rules -> !replica.loads.contains(rules.getNamespaceId())),
+              marked.stream()
+                  .filter(
+                      rules ->
+                          shard.marks(rules.getNamespaceId()).rulesVersion() < markVersion(rules)))
+          .flatMap(some -> some)
           .distinct()
           .toList();
     } catch (ByssusException closed) {
       return List.of();
     }
+  }
+
+  private static long markVersion(NamespaceRules rules) {
+    return Math.max(rules.getRetiredVersion(), rules.getWatchedVersion());
   }
 
   private List<NamespaceRules> of(ChangeReader shard) {

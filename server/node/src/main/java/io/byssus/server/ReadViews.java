@@ -99,8 +99,23 @@ final class ReadViews {
             readable -> {
               checkReadable(replica, view);
               replica.checkIncarnation(view.getAtLeast());
+              checkName(replica, view);
               return readable;
             });
+  }
+
+  /**
+   * The log decides, after the barrier, because this server's map may be as old as the reader's.
+   */
+  private static void checkName(Replica replica, ShardView view) {
+    int id = view.getResolvedId();
+    if (id != 0 && replica.open().marks(id).retiredVersion() > view.getResolvedVersion()) {
+      throw new ByssusException(
+          ErrorCode.CONTROL_PLANE_UNAVAILABLE,
+          ("the namespace was replaced, but the dispatcher's cluster map still names table %d; try"
+                  + " again, or use a dispatcher that reaches the control plane")
+              .formatted(id));
+    }
   }
 
   /**

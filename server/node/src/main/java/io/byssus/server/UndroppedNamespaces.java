@@ -25,14 +25,15 @@ final class UndroppedNamespaces {
   static List<ReplicaReport> reports(ClusterImage map, ReplicaHost host) {
     List<ReplicaReport> reports = new ArrayList<>();
     List<Integer> sealed = AppliedLoads.sealed(map);
+    SwitchReports switches = new SwitchReports(map);
     for (ReplicaReport report : host.reports()) {
       try {
         Replica replica = host.replica(report.getShard());
-        reports.add(
+        ReplicaReport.Builder extended =
             report.toBuilder()
                 .addAllUndroppedNamespaces(of(map, replica))
-                .addAllAppliedLoads(sealed.stream().filter(replica.loads::contains).toList())
-                .build());
+                .addAllAppliedLoads(sealed.stream().filter(replica.loads::contains).toList());
+        reports.add(switches.addTo(extended, replica).build());
       } catch (ByssusException e) {
         // Closed this moment: there is nothing to report of it.
         continue;

@@ -6,6 +6,7 @@ import io.byssus.proto.log.v1.ConflictRule;
 import io.byssus.proto.log.v1.IncarnationStart;
 import io.byssus.proto.log.v1.Lifetime;
 import io.byssus.proto.log.v1.LogRecord;
+import io.byssus.proto.log.v1.NamespaceConfig;
 import io.byssus.proto.log.v1.NamespaceRules;
 import io.byssus.proto.log.v1.Operation;
 import io.byssus.proto.log.v1.Tick;
@@ -79,6 +80,17 @@ final class AppliedReplica implements AutoCloseable {
   void expire() {
     millis++;
     append(LogRecord.newBuilder().setWriterTimeMs(millis).setTick(Tick.getDefaultInstance()));
+    apply();
+  }
+
+  /** Applies newer rules of the namespace. */
+  void applyRules(NamespaceRules.Builder rules) {
+    rules.setNamespaceId(NAMESPACE).setConflictRule(ConflictRule.LOG_ORDER);
+    append(
+        LogRecord.newBuilder()
+            .setNamespaceId(NAMESPACE)
+            .setNamespaceRules(rules)
+            .setNamespaceConfig(NamespaceConfig.getDefaultInstance()));
     apply();
   }
 

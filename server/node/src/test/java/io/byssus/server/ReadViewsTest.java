@@ -18,7 +18,13 @@ import io.byssus.proto.internal.v1.ShardView;
 import io.byssus.proto.kv.v1.Consistency;
 import io.byssus.proto.kv.v1.Key;
 import io.byssus.proto.kv.v1.KeyResult;
+import io.byssus.proto.log.v1.NamespaceRules;
 import io.byssus.runtime.FaultPoint;
+import io.byssus.storage.NameMarks;
+import io.byssus.storage.NodeStorage;
+import io.byssus.storage.Shard;
+import io.byssus.storage.ShardIdentity;
+import io.byssus.storage.StorageConfig;
 import io.byssus.wal.HaltReason;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
@@ -112,6 +118,45 @@ class ReadViewsTest {
     assertHalted(() -> views.atOnce(applied.replica, ShardView.getDefaultInstance()));
     applied.replica.logAccepted();
     assertTrue(views.atOnce(applied.replica, ShardView.getDefaultInstance()).isPresent());
+  }
+
+  @Test
+  void aReaderThatHasMissedTheLossOfTheNameIsRefused() {
+    ShardView outdated =
+        LINEARIZABLE.toBuilder()
+            .setResolvedId(AppliedReplica.NAMESPACE)
+            .setResolvedVersion(1)
+            .build();
+    applied.applyRules(NamespaceRules.newBuilder().setVersion(2));
+    awaitBarrier(outdated).join();
+    applied.applyRules(NamespaceRules.newBuilder().setVersion(3).setRetiredVersion(3));
+    var failure = assertThrows(CompletionException.class, awaitBarrier(outdated)::join);
+    assertEquals(
+        ErrorCode.CONTROL_PLANE_UNAVAILABLE, ((ByssusException) failure.getCause()).code());
+    awaitBarrier(outdated.toBuilder().setResolvedVersion(3).build()).join();
+  }
+
+  private CompletableFuture<ReadableReplica> awaitBarrier(ShardView view) {
+    long end = applied.replica.nextOffset();
+    CompletableFuture<ReadableReplica> read = views().await(applied.replica, view);
+    applyBarrier(end);
+    return read;
+  }
+
+  @Test
+  void aWriteIsStoredAsFollowingTheStartOfALoad() {
+    applied.put("p", "before", 1);
+    applied.applyRules(NamespaceRules.newBuilder().setVersion(2).setWatchedVersion(2));
+    assertEquals(0, applied.replica.open().marks(AppliedReplica.NAMESPACE).writtenVersion());
+    // The writer still has the earlier rules.
+    applied.delete("p", "before");
+    applied.applyRules(NamespaceRules.newBuilder().setVersion(3).setWatchedVersion(3));
+    applied.replica.close();
+    try (var storage = new NodeStorage(StorageConfig.DEFAULT);
+        Shard reopened =
+            Shard.open(directory, new ShardIdentity("cluster", "kafka", "topic", 0), storage)) {
+      assertEquals(new NameMarks(3, 0, 2), reopened.marks(AppliedReplica.NAMESPACE));
+    }
   }
 
   private static void assertHalted(Executable read) {

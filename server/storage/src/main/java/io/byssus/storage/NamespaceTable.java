@@ -2,10 +2,10 @@ package io.byssus.storage;
 
 import io.byssus.proto.log.v1.NamespaceRules;
 import java.nio.ByteBuffer;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -13,8 +13,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * newer version of rules switches; an older one changes nothing. A dropped id is dropped for good.
  */
 final class NamespaceTable {
-  private final Map<Integer, ShardNamespace> namespaces = new HashMap<>();
-  private final Set<Integer> dropped = new HashSet<>();
+  private final Map<Integer, ShardNamespace> namespaces = new ConcurrentHashMap<>();
+  private final Set<Integer> dropped = ConcurrentHashMap.newKeySet();
   private final Set<Integer> discarded = new HashSet<>();
   private final VersionBounds bounds;
   private Set<Integer> ids = Set.of();
@@ -89,16 +89,35 @@ final class NamespaceTable {
     return looking;
   }
 
+  /** Records that a write to a namespace has taken effect. */
+  void wrote(ShardNamespace namespace, ShardBatch batch) {
+    ShardNamespace written = namespace.written();
+    if (written != namespace) {
+      keep(written, batch);
+    }
+  }
+
+  /** See {@link Shard#marks}. Any thread. */
+  NameMarks marks(int namespaceId) {
+    ShardNamespace held = namespaces.get(namespaceId);
+    if (held == null) {
+      return dropped.contains(namespaceId) ? NameMarks.DROPPED : NameMarks.NONE;
+    }
+    return new NameMarks(
+        held.rules().getVersion(), held.rules().getRetiredVersion(), held.writtenVersion());
+  }
+
   void drop(int namespaceId, ShardBatch batch) {
+    // In this order, because other threads read the marks.
+    if (dropped.add(namespaceId)) {
+      batch.put(ShardKeys.dropped(namespaceId), new byte[0]);
+    }
     namespaces.remove(namespaceId);
     bounds.remove(namespaceId, batch);
     ids = Set.copyOf(namespaces.keySet());
     batch.delete(ShardKeys.rules(namespaceId));
     if (discarded.remove(namespaceId)) {
       batch.delete(ShardKeys.discarded(namespaceId));
-    }
-    if (dropped.add(namespaceId)) {
-      batch.put(ShardKeys.dropped(namespaceId), new byte[0]);
     }
   }
 

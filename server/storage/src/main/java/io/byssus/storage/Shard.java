@@ -222,6 +222,11 @@ public final class Shard implements AutoCloseable {
     return namespaces;
   }
 
+  /** The marks of a namespace, from memory. They may include the batch that is being applied. */
+  public NameMarks marks(int namespaceId) {
+    return applier.marks(namespaceId);
+  }
+
   /**
    * The next moment after the shard clock at which a record or a tombstone ends, milliseconds since
    * 1970 UTC. May name a moment at which nothing ends any more, because it was replaced; once the

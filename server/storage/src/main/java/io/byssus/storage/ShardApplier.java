@@ -197,6 +197,10 @@ final class ShardApplier {
     return due == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(due);
   }
 
+  NameMarks marks(int namespaceId) {
+    return namespaces.marks(namespaceId);
+  }
+
   /** The namespaces that the shard knows and has not dropped. */
   Set<Integer> namespaces() {
     return namespaces.ids();

@@ -14,14 +14,19 @@ import java.nio.ByteBuffer;
  * @param plain whether each of its records is one row and nothing else: under LOG_ORDER, as long as
  *     no record was ever given an expiry and no older version was ever kept. Then a write without a
  *     condition goes without a look at the record
+ * @param writtenVersion the {@code watched_version} of the rules at its last write
  */
-record ShardNamespace(NamespaceRules rules, boolean plain) {
+record ShardNamespace(NamespaceRules rules, boolean plain, long writtenVersion) {
   private static final byte LAYOUT = 1;
+
+  /** Has {@link #writtenVersion} before the rules. Only rules of cluster format 6 lead to it. */
+  private static final byte WRITTEN_LAYOUT = 2;
+
   private static final long DEFAULT_RETENTION_MILLIS = 7L * 24 * 60 * 60 * 1_000;
 
   /** A namespace of which nothing was known. */
   static ShardNamespace first(NamespaceRules rules) {
-    return new ShardNamespace(rules, true).underOwnRules();
+    return new ShardNamespace(rules, true, 0).underOwnRules();
   }
 
   /**
@@ -30,7 +35,9 @@ record ShardNamespace(NamespaceRules rules, boolean plain) {
    */
   ShardNamespace under(NamespaceRules newer) {
     return new ShardNamespace(
-            newer.toBuilder().setConflictRule(rules.getConflictRule()).build(), plain)
+            newer.toBuilder().setConflictRule(rules.getConflictRule()).build(),
+            plain,
+            writtenVersion)
         .underOwnRules();
   }
 
@@ -39,7 +46,13 @@ record ShardNamespace(NamespaceRules rules, boolean plain) {
   }
 
   ShardNamespace notPlain() {
-    return new ShardNamespace(rules, false);
+    return new ShardNamespace(rules, false, writtenVersion);
+  }
+
+  /** The namespace after a write; this instance if the write changes nothing in it. */
+  ShardNamespace written() {
+    long watched = rules.getWatchedVersion();
+    return watched > writtenVersion ? new ShardNamespace(rules, plain, watched) : this;
   }
 
   int id() {
@@ -88,21 +101,31 @@ record ShardNamespace(NamespaceRules rules, boolean plain) {
   }
 
   byte[] encode() {
-    return ByteBuffer.allocate(2 + rules.getSerializedSize())
-        .put(LAYOUT)
-        .put((byte) (plain ? 1 : 0))
-        .put(rules.toByteArray())
-        .array();
+    byte layout = writtenVersion == 0 ? LAYOUT : WRITTEN_LAYOUT;
+    ByteBuffer row = ByteBuffer.allocate(rulesAt(layout) + rules.getSerializedSize());
+    row.put(layout).put((byte) (plain ? 1 : 0));
+    if (layout == WRITTEN_LAYOUT) {
+      row.putLong(writtenVersion);
+    }
+    return row.put(rules.toByteArray()).array();
+  }
+
+  private static int rulesAt(byte layout) {
+    return layout == WRITTEN_LAYOUT ? 2 + Long.BYTES : 2;
   }
 
   static ShardNamespace decode(byte[] bytes) {
-    if (bytes.length < 2 || bytes[0] != LAYOUT) {
+    byte layout = bytes.length == 0 ? 0 : bytes[0];
+    int at = rulesAt(layout);
+    if (bytes.length < at || (layout != LAYOUT && layout != WRITTEN_LAYOUT)) {
       throw new IllegalStateException(
           "stored rules have a layout that this release does not support");
     }
     try {
       return new ShardNamespace(
-          NamespaceRules.parseFrom(ByteString.copyFrom(bytes, 2, bytes.length - 2)), bytes[1] == 1);
+          NamespaceRules.parseFrom(ByteString.copyFrom(bytes, at, bytes.length - at)),
+          bytes[1] == 1,
+          layout == WRITTEN_LAYOUT ? ByteBuffer.wrap(bytes).getLong(2) : 0);
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalStateException("stored namespace rules cannot be parsed", e);
     }

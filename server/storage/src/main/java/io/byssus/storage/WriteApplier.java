@@ -103,6 +103,7 @@ final class WriteApplier {
         }
       }
       changes.forEach(Change::make);
+      namespaces.wrote(namespace, batch);
       if (retained != null) {
         changeTable.wrote(retained);
       }

@@ -71,7 +71,7 @@ record NamespaceScan(
     return new NamespaceScan(
         namespaceId,
         shard,
-        level,
+        level.continued(),
         records == 0 ? last : Optional.of(piece.getRecords(records - 1).getKey()),
         ScanPlan.leftAfter(left, records),
         Position.later(atLeast, piece.getContext().getPosition()),

@@ -74,7 +74,7 @@ record SortKeyScan(
     return new SortKeyScan(
         namespaceId,
         shard,
-        level,
+        level.continued(),
         partitionKey,
         selection,
         records == 0 ? last : Optional.of(piece.getRecords(records - 1).getSortKey()),

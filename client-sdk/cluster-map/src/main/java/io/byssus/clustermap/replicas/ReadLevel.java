@@ -10,6 +10,7 @@ import io.byssus.proto.kv.v1.Consistency;
 import io.byssus.proto.kv.v1.Criticality;
 import io.byssus.proto.kv.v1.ReadContext;
 import io.byssus.proto.kv.v1.ReadOptions;
+import io.byssus.proto.log.v1.NamespaceRules;
 import java.util.Optional;
 
 /**
@@ -21,6 +22,8 @@ import java.util.Optional;
  * @param maxAgeMs with EVENTUAL: how old the answer may be by its own account; 0: any age
  * @param cacheMs how old a dispatcher's own memory of an answer may be; 0: none is kept
  * @param explicit whether the caller chose the level, instead of the namespace's default
+ * @param resolved the rules of the namespace to which the name led; the default instance if the
+ *     read is right even after the namespace has lost that name
  */
 public record ReadLevel(
     Consistency consistency,
@@ -28,7 +31,8 @@ public record ReadLevel(
     long maxAgeMs,
     long cacheMs,
     Criticality criticality,
-    boolean explicit) {
+    boolean explicit,
+    NamespaceRules resolved) {
 
   /** A level that the caller chose. */
   public ReadLevel(
@@ -37,7 +41,14 @@ public record ReadLevel(
       long maxAgeMs,
       long cacheMs,
       Criticality criticality) {
-    this(consistency, maxStalenessMs, maxAgeMs, cacheMs, criticality, true);
+    this(
+        consistency,
+        maxStalenessMs,
+        maxAgeMs,
+        cacheMs,
+        criticality,
+        true,
+        NamespaceRules.getDefaultInstance());
   }
 
   /** What a read of a namespace asks for. */
@@ -60,7 +71,10 @@ public record ReadLevel(
         maxAge,
         defaults.getCacheMs(),
         options.getCriticality(),
-        given);
+        given,
+        level == Consistency.LINEARIZABLE || level == Consistency.BOUNDED
+            ? namespace.getRules()
+            : NamespaceRules.getDefaultInstance());
   }
 
   /**
@@ -95,12 +109,26 @@ public record ReadLevel(
         .setConsistency(ofReplica())
         .setMaxStalenessMs(maxStalenessMs)
         .setCriticality(criticality)
+        .setResolvedId(resolved.getNamespaceId())
+        .setResolvedVersion(resolved.getVersion())
         .build();
   }
 
   /** The same level with another criticality. */
   public ReadLevel withCriticality(Criticality other) {
-    return new ReadLevel(consistency, maxStalenessMs, maxAgeMs, cacheMs, other, explicit);
+    return new ReadLevel(consistency, maxStalenessMs, maxAgeMs, cacheMs, other, explicit, resolved);
+  }
+
+  /** The level for the rest of a scan, which stays in the table where it began. */
+  public ReadLevel continued() {
+    return new ReadLevel(
+        consistency,
+        maxStalenessMs,
+        maxAgeMs,
+        cacheMs,
+        criticality,
+        explicit,
+        NamespaceRules.getDefaultInstance());
   }
 
   /** Whether a replica that cannot answer now may be able to in a moment. */

@@ -21,8 +21,10 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
  * change the result, because the staging name no longer exists then.
  *
  * @param minRecords the job fails if it has fewer rows
+ * @param discardWrites whether the job succeeds even if the namespace receives writes meanwhile
  */
-record NamespaceOverwrite(NamespaceOptions where, RecordColumns columns, long minRecords)
+record NamespaceOverwrite(
+    NamespaceOptions where, RecordColumns columns, long minRecords, boolean discardWrites)
     implements Write {
 
   static long minRecords(CaseInsensitiveStringMap options) {
@@ -32,6 +34,16 @@ record NamespaceOverwrite(NamespaceOptions where, RecordColumns columns, long mi
           "option minRecords must be a whole number of at least 0, got '" + text + "'");
     }
     return Long.parseLong(text);
+  }
+
+  /** Reads the option {@code discardWrites}. */
+  static boolean discardWrites(CaseInsensitiveStringMap options) {
+    String text = options.getOrDefault("discardWrites", "false").strip();
+    if (!text.matches("(?i)true|false")) {
+      throw new IllegalArgumentException(
+          "option discardWrites must be true or false, got '" + text + "'");
+    }
+    return Boolean.parseBoolean(text);
   }
 
   @Override
@@ -58,6 +70,9 @@ record NamespaceOverwrite(NamespaceOptions where, RecordColumns columns, long mi
           ("namespace '%s' was not replaced: the job has %d rows, and the option minRecords is"
                   + " %d. Check the input, or lower that limit")
               .formatted(where.namespace(), rows, minRecords));
+    }
+    if (discardWrites) {
+      load.discardWrites();
     }
     try {
       load.commit(waiting);

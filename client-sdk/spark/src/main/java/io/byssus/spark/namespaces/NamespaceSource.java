@@ -119,7 +119,11 @@ public final class NamespaceSource implements TableProvider, DataSourceRegister 
         @Override
         public WriteBuilder truncate() {
           var overwrite =
-              new NamespaceOverwrite(where, columns, NamespaceOverwrite.minRecords(all));
+              new NamespaceOverwrite(
+                  where,
+                  columns,
+                  NamespaceOverwrite.minRecords(all),
+                  NamespaceOverwrite.discardWrites(all));
           built = overwrite;
           files = Optional.of(new FileOverwrite(overwrite, FileOverwrite.path(all)));
           return this;

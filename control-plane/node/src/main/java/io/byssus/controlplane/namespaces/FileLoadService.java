@@ -120,7 +120,8 @@ public final class FileLoadService implements BindableService {
     if (!request.getWaitOnly()) {
       commitParts(request);
     }
-    Optional<String> obstacle = ReplaceService.await(POLL_INTERVAL, () -> advance(name, id));
+    Optional<String> obstacle =
+        ReplaceService.await(POLL_INTERVAL, () -> advance(name, id, request.getDiscardWrites()));
     CommitFileLoadResponse.Builder response =
         CommitFileLoadResponse.newBuilder().setProgress(replace.progress(name, obstacle));
     ClusterImage image = leadership.require().image();
@@ -191,12 +192,16 @@ public final class FileLoadService implements BindableService {
   }
 
   /** Takes the steps that are possible now, and returns what the next one waits for. */
-  private Optional<String> advance(String name, int id) {
+  private Optional<String> advance(String name, int id, boolean discardWrites) {
     LeaderTerm term = leadership.term();
     term.requireAccepted(replace.command(Step.SEAL_FILES, name, id));
     ClusterImage image = term.state().image();
     NamespaceEntry staging = image.namespace(id).orElseThrow();
     if (staging.getReplacement().getRole() == Replacement.Role.LOADING) {
+      if (!discardWrites) {
+        // Without waiting for the build, which can take hours.
+        replace.requireNoWrites(staging);
+      }
       FileLoadPlanner planner = task().planner(image, staging);
       Optional<String> obstacle = planner.obstacle();
       // After a failure, the seal is rejected with its reason.
@@ -204,7 +209,7 @@ public final class FileLoadService implements BindableService {
         return obstacle;
       }
     }
-    return replace.commit(Step.SEAL_FILES, name, id);
+    return replace.commit(Step.SEAL_FILES, name, id, discardWrites);
   }
 
   private static Map<String, Long> list(LoadStore objects) {

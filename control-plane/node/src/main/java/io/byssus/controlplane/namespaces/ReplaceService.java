@@ -100,25 +100,60 @@ public final class ReplaceService implements BindableService {
   private CommitLoadResponse commitLoad(CommitLoadRequest request) {
     String name = request.getNamespace();
     Optional<String> obstacle =
-        await(POLL_INTERVAL, () -> commit(Step.SEAL, name, request.getStagingId()));
+        await(
+            POLL_INTERVAL,
+            () -> commit(Step.SEAL, name, request.getStagingId(), request.getDiscardWrites()));
     return CommitLoadResponse.newBuilder().setProgress(progress(name, obstacle)).build();
   }
 
   /** Takes the steps that are possible now, and returns what the next one waits for. */
-  Optional<String> commit(Step seal, String name, int id) {
+  Optional<String> commit(Step seal, String name, int id, boolean discardWrites) {
     LeaderTerm term = leadership.term();
     ClusterImage image = term.submit(command(seal, name, id)).image();
     NamespaceEntry loaded = image.namespace(id).orElseThrow();
     if (Replacements.isStaging(loaded)) {
       Optional<String> obstacle =
           ReplacePlanner.obstacle(image, loaded, term.reports(), term.millis());
+      if (!discardWrites) {
+        requireNoWrites(loaded);
+      }
       if (obstacle.isPresent()) {
         return obstacle;
       }
       loaded = term.submit(command(Step.SWITCH, name, id)).image().namespace(id).orElseThrow();
       log.info("Replaced a namespace: name={} id={}", name, id);
     }
-    return dispatcherBehind(loaded);
+    Optional<String> unconfirmed = unconfirmed(loaded);
+    if (unconfirmed.isEmpty() && !discardWrites && !Replacements.isKept(loaded)) {
+      requireNoWrites(loaded);
+    }
+    return unconfirmed;
+  }
+
+  /** Fails if the namespace that a load replaces has received a write since the load started. */
+  void requireNoWrites(NamespaceEntry load) {
+    LeaderTerm term = leadership.term();
+    int id = load.getRules().getNamespaceId();
+    if (!ReplacePlanner.isOvertaken(term.state().image(), id, term.reports())) {
+      return;
+    }
+    String name = Replacements.name(load);
+    throw new ByssusException(
+        ErrorCode.NAMESPACE_CHANGED,
+        Replacements.isStaging(load)
+            ? ("namespace '%s' was not replaced: it received writes during the load, which the"
+                    + " replace would discard. Stop its writers and load again, or accept the loss"
+                    + " with --discard-writes (discardWrites in Java and Spark)")
+                .formatted(name)
+            : ("namespace '%s' was replaced, but received writes during the switch, which are only"
+                    + " in its previous table. To get them back, run 'byssus namespaces rollback"
+                    + " %1$s'")
+                .formatted(name));
+  }
+
+  private Optional<String> unconfirmed(NamespaceEntry current) {
+    LeaderTerm term = leadership.term();
+    return ReplacePlanner.unconfirmed(term.state().image(), current, term.reports(), term.millis());
   }
 
   private AbortLoadResponse abortLoad(AbortLoadRequest request) {
@@ -137,7 +172,7 @@ public final class ReplaceService implements BindableService {
       log.info("Rolled a namespace back: name={} id={}", name, current.getRules().getNamespaceId());
     }
     return RollBackNamespaceResponse.newBuilder()
-        .setProgress(progress(name, await(POLL_INTERVAL, () -> dispatcherBehind(current))))
+        .setProgress(progress(name, await(POLL_INTERVAL, () -> unconfirmed(current))))
         .setChanged(changed)
         .build();
   }

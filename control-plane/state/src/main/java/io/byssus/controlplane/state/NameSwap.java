@@ -29,7 +29,9 @@ record NameSwap(long revision, long nowMs, long keepMs) {
     named
         .getRulesBuilder()
         .setNamespaceId(incoming.getRules().getNamespaceId())
-        .setVersion(version);
+        .setVersion(version)
+        .clearRetiredVersion()
+        .clearWatchedVersion();
     Replacement.Builder replacement = named.getReplacementBuilder();
     if (replacement.getPeriodsCount() == MAX_PERIODS) {
       replacement.removePeriods(1);

@@ -86,7 +86,10 @@ final class NamespaceLifecycle {
     // Also where only reads are concerned, which is no matter of the shards: so that of two who
     // change a namespace as they both saw it, one is told of the other.
     NamespaceRules rules =
-        NamespaceSpecs.rules(spec, present.getRules().getNamespaceId(), version + 1);
+        NamespaceSpecs.rules(spec, present.getRules().getNamespaceId(), version + 1).toBuilder()
+            .setRetiredVersion(present.getRules().getRetiredVersion())
+            .setWatchedVersion(present.getRules().getWatchedVersion())
+            .build();
     return changed(
         present.toBuilder().setRules(rules).setReadDefaults(spec.getReadDefaults()).build());
   }

@@ -11,11 +11,12 @@ import io.byssus.proto.internal.v1.ReplicaReport;
 import io.byssus.proto.internal.v1.ShardAssignment;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
- * Decides when a bulk replace can proceed. The waits keep reads available; they are not needed for
- * correct results, because a replica refuses a namespace whose load it has not applied. Pure: the
- * map, the time and the nodes' reports in, a decision out.
+ * Decides when a bulk replace can proceed. The waits before a switch keep reads available; they are
+ * not needed for correct results, because a replica refuses a namespace whose load it has not
+ * applied. Pure: the map, the time and the nodes' reports in, a decision out.
  */
 public final class ReplacePlanner {
   /** After this time, a slow dispatcher or one of several replicas no longer delays a switch. */
@@ -90,6 +91,53 @@ public final class ReplacePlanner {
         .filter(node -> reports.mapRevision(node).orElse(0L) < revision)
         .map(node -> node.getNodeId() + " has not received the new cluster map")
         .findFirst();
+  }
+
+  /**
+   * Why the switch to a namespace is not complete; empty if it is. The wait for the shards has no
+   * timeout, because only their logs stop a disconnected dispatcher from serving the old table.
+   */
+  public static Optional<String> unconfirmed(
+      ClusterImage image, NamespaceEntry current, NodeReports reports, long nowMs) {
+    return dispatcherBehind(image, current, reports, nowMs)
+        .or(
+            () ->
+                ReplaceRules.previous(image, current)
+                    .filter(previous -> previous.getRules().getRetiredVersion() != 0)
+                    .stream()
+                    .flatMap(
+                        previous ->
+                            image.shards().stream()
+                                .filter(shard -> !hasRetired(image, previous, shard, reports)))
+                    .findFirst()
+                    .map(shard -> "shard " + shard.getShard() + " has not recorded the switch"));
+  }
+
+  private static boolean hasRetired(
+      ClusterImage image, NamespaceEntry previous, ShardAssignment shard, NodeReports reports) {
+    long revision = previous.getReplacement().getRoleRevision();
+    int id = previous.getRules().getNamespaceId();
+    return servers(image, shard)
+        .filter(server -> reports.mapRevision(server).orElse(0L) >= revision)
+        .flatMap(server -> reports.replica(server, shard.getShard()).stream())
+        .anyMatch(report -> !report.getUnretiredNamespacesList().contains(id));
+  }
+
+  /**
+   * Whether the namespace that a load replaces has received a write since the load started. Call it
+   * after {@link #obstacle} or {@link #unconfirmed}, to cover the writes before that step.
+   */
+  public static boolean isOvertaken(ClusterImage image, int loadId, NodeReports reports) {
+    return image.shards().stream()
+        .flatMap(
+            shard ->
+                servers(image, shard)
+                    .flatMap(server -> reports.replica(server, shard.getShard()).stream()))
+        .anyMatch(report -> report.getOvertakenLoadsList().contains(loadId));
+  }
+
+  private static Stream<Node> servers(ClusterImage image, ShardAssignment shard) {
+    return shard.getReplicasList().stream().flatMap(id -> image.node(id).stream());
   }
 
   private static boolean isOverdue(NamespaceEntry entry, long nowMs) {

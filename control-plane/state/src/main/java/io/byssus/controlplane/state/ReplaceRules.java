@@ -5,6 +5,7 @@ import io.byssus.clustermap.ClusterImage;
 import io.byssus.clustermap.Replacements;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
+import io.byssus.model.Formats;
 import io.byssus.model.NamespaceNames;
 import io.byssus.proto.admin.v1.NamespaceSpec;
 import io.byssus.proto.internal.v1.CreateNamespaceCommand;
@@ -115,6 +116,13 @@ public final class ReplaceRules {
         .sorted(Comparator.comparingLong(ReplaceRules::deleteAtMs).reversed())
         .skip(MAX_LOADS - 1)
         .forEach(abandoned -> changed.add(swap.deleted(abandoned)));
+    if (state.format() >= Formats.NAME_MARKS) {
+      long version = current.getRules().getVersion() + 1;
+      NamespaceEntry.Builder watched = current.toBuilder();
+      watched.getRulesBuilder().setVersion(version).setWatchedVersion(version);
+      changed.add(watched.build());
+      staging.getReplacementBuilder().setWatchedVersion(version);
+    }
     changed.add(swap.withRole(staging, Role.LOADING).build());
     return changed;
   }
@@ -253,11 +261,14 @@ public final class ReplaceRules {
 
   /** Other loads are deleted, or a later rollback would make their expected id valid again. */
   private List<NamespaceEntry> switchTo(NamespaceEntry incoming, NamespaceEntry outgoing) {
-    NamespaceEntry previous = swap.replaced(outgoing);
+    NamespaceEntry.Builder previous = swap.replaced(outgoing).toBuilder();
+    if (state.format() >= Formats.NAME_MARKS) {
+      previous.getRulesBuilder().setRetiredVersion(previous.getRules().getVersion());
+    }
     NamespaceLifecycle.requireFree(state, previous.getRules().getName());
     List<NamespaceEntry> changed = new ArrayList<>();
     changed.add(swap.named(incoming, outgoing));
-    changed.add(previous);
+    changed.add(previous.build());
     keptBeside(image, outgoing).stream()
         .filter(entry -> id(entry) != id(incoming))
         .forEach(entry -> changed.add(swap.deleted(entry)));

@@ -111,10 +111,14 @@ public final class ReplayedBackup {
       if (!newest.getName().equals(before.getName())) {
         renamed.add(describe(before));
       }
-      if (!entry.getRules().toBuilder().setVersion(before.getVersion()).build().equals(before)) {
+      if (!settings(entry.getRules()).equals(settings(before))) {
         changed.add(describe(before));
       }
     }
+  }
+
+  private static NamespaceRules settings(NamespaceRules rules) {
+    return rules.toBuilder().clearVersion().clearRetiredVersion().clearWatchedVersion().build();
   }
 
   /** Servers remove the records of the new namespaces, and no later namespace gets their ids. */

@@ -69,7 +69,18 @@ final class ServedNames {
                 withLimitsOf(state, name, entry)
                     .setServedAs(name)
                     .setWasServedAs(recorded ? entry.getServedAs() : ""))
+        .map(entry -> name.isEmpty() ? retired(state, entry) : entry)
         .map(entry -> MapChange.newBuilder().setNamespace(entry).build());
+  }
+
+  /** Servers copy these rules to the log, which then refuses readers with an older map. */
+  private static NamespaceEntry.Builder retired(
+      ControlPlaneState state, NamespaceEntry.Builder entry) {
+    if (state.format() >= Formats.NAME_MARKS) {
+      long version = entry.getRules().getVersion() + 1;
+      entry.getRulesBuilder().setVersion(version).setRetiredVersion(version);
+    }
+    return entry;
   }
 
   /** The quota and the callers' limits belong to the name, so its next namespace takes them. */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
+import io.byssus.model.Formats;
 import io.byssus.proto.admin.v1.NamespaceSpec;
 import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.proto.internal.v1.ControlCommand;
@@ -115,6 +116,7 @@ class DefinitionRulesTest {
 
   @Test
   void aChangedDefinitionIsBuiltBesideTheOneThatServesAndSoIsWhatReadsFromIt() {
+    live.granted(CatalogCommands.at(now, CatalogCommands.raiseFormat(Formats.NAME_MARKS)));
     apply(source("a"), sink("a"));
     serve(1);
     serve(2, "copy-film");
@@ -129,6 +131,8 @@ class DefinitionRulesTest {
     assertEquals("4 SERVING, 2 KEPT", sink());
     assertEquals(Optional.of("_g4-copy-film"), served("copy-film"));
     assertEquals("", live.image().namespace("_g2-copy-film").orElseThrow().getServedAs());
+    assertEquals(
+        2, live.image().namespace("_g2-copy-film").orElseThrow().getRules().getRetiredVersion());
   }
 
   @Test

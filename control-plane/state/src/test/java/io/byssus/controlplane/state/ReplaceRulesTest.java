@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.model.ErrorCode;
+import io.byssus.model.Formats;
 import io.byssus.proto.admin.v1.NamespaceSpec;
 import io.byssus.proto.admin.v1.Quota;
 import io.byssus.proto.internal.v1.ControlCommand;
@@ -85,6 +86,23 @@ class ReplaceRulesTest {
     assertEquals(List.of("films", "_previous-2-films"), names());
     cluster.grant(step(Step.ROLL_BACK, load));
     assertEquals(List.of("_previous-1-films", "films"), names());
+  }
+
+  @Test
+  void theRulesMarkTheStartOfALoadAndTheLossOfTheName() {
+    cluster.grant(CatalogCommands.raiseFormat(Formats.NAME_MARKS));
+    int load = start();
+    cluster.grant(
+        Commands.update(NamespaceSpec.newBuilder().setName("films").setMaxVersions(2).build(), 2)
+            .toBuilder());
+    assertEquals(2, entry("films").getRules().getWatchedVersion());
+    assertEquals(2, entry("_load-2-films").getReplacement().getWatchedVersion());
+    commit(load);
+    assertEquals(4, entry("_previous-1-films").getRules().getRetiredVersion());
+    assertEquals(2, entry("_previous-1-films").getRules().getWatchedVersion());
+    cluster.grant(step(Step.ROLL_BACK, 0));
+    assertEquals(0, entry("films").getRules().getRetiredVersion());
+    assertEquals(5, entry("_previous-2-films").getRules().getRetiredVersion());
   }
 
   @Test

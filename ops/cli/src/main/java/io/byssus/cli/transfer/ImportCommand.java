@@ -210,6 +210,9 @@ public final class ImportCommand extends Subcommand {
       return new ReplaceRun(client, namespace, options, resumeFile(), streams.err())
           .run(
               load -> {
+                if (replace.discardsWrites()) {
+                  load.discardWrites();
+                }
                 NamespaceDescription staging = load.staging();
                 RecordReader records = input.records(Optional.of(staging.conflictRule()), bad);
                 long count =

@@ -23,6 +23,13 @@ final class ReplaceOptions {
   private boolean replace;
 
   @Option(
+      names = "--discard-writes",
+      description =
+          "With --replace: replace the namespace even if other clients write to it during the load."
+              + " Their writes remain only in the previous table.")
+  private boolean discardWrites;
+
+  @Option(
       names = "--delete-older",
       description =
           "After the import, delete the records whose version is lower than the input's. Use it if"
@@ -84,6 +91,10 @@ final class ReplaceOptions {
     return replace;
   }
 
+  boolean discardsWrites() {
+    return discardWrites;
+  }
+
   /**
    * @param skipsRows whether {@code --rejected} is given
    * @param conditional whether {@code --if-absent} is given
@@ -91,6 +102,9 @@ final class ReplaceOptions {
   void validate(CommandLine command, boolean skipsRows, boolean conditional) {
     if (!replace && (via != null || spoolDirectory != null)) {
       throw new ParameterException(command, "--via and --spool-dir require --replace");
+    }
+    if (!replace && discardWrites) {
+      throw new ParameterException(command, "--discard-writes requires --replace");
     }
     if (via != null && !via.equals("files") && !via.equals("log")) {
       throw new ParameterException(command, "--via must be files or log, got '" + via + "'");

@@ -103,12 +103,13 @@ public final class FileLoad {
   }
 
   /** Commits the list of parts unless an earlier call has, and waits for a few seconds. */
-  public CommitFileLoadResponse commit() {
+  public CommitFileLoadResponse commit(boolean discardWrites) {
     CommitFileLoadRequest.Builder request =
         CommitFileLoadRequest.newBuilder()
             .setNamespace(target.namespace())
             .setStagingId(target.stagingId())
-            .setWaitOnly(committed);
+            .setWaitOnly(committed)
+            .setDiscardWrites(discardWrites);
     if (!committed) {
       List<UploadedPart> parts = new ArrayList<>(added);
       parts.addAll(flush());
