@@ -64,6 +64,7 @@ final class FakeServer extends ShardServiceGrpc.ShardServiceImplBase implements 
   private final List<String> calls = new CopyOnWriteArrayList<>();
   private final List<ShardScanRequest> scans = new CopyOnWriteArrayList<>();
   private final List<ShardView> views = new CopyOnWriteArrayList<>();
+  private volatile ReadContext results = ReadContext.getDefaultInstance();
   private final FakeReports reports;
   private final FakeScans scanStreams = new FakeScans(this::isHanging);
   private final FakeMultiReads multiReads;
@@ -382,8 +383,13 @@ final class FakeServer extends ShardServiceGrpc.ShardServiceImplBase implements 
         : Optional.of(ErrorCode.REPLICA_BEHIND);
   }
 
+  /** Sets the age and the condition that all reads report. */
+  void results(ReadContext reported) {
+    results = reported;
+  }
+
   private ReadContext context(int shard) {
-    return ReadContext.newBuilder()
+    return results.toBuilder()
         .setShard(shard)
         .setPosition(log.applied(shard))
         .setSeenPosition(log.applied(shard))

@@ -110,6 +110,9 @@ public final class Formats {
   /** The first format whose log marks the start of a load, and the loss of a namespace's name. */
   public static final int NAME_MARKS = 6;
 
+  /** The first format in which the map records the results that may contain hidden values. */
+  public static final int HIDDEN_RESULTS = 6;
+
   /** The highest format that this release reads, and writes once the cluster has reached it. */
   public static final int HIGHEST = 6;
 

@@ -28,6 +28,8 @@ import java.util.stream.Stream;
  */
 final class ResultTimes {
   private static final int MAX_REPORTS = 8;
+  private static final ResultCondition HIDDEN =
+      ResultConditions.anonymous(ResultConditions.of(Code.HIDDEN_VALUES, ""));
 
   private final Supplier<ClusterImage> map;
   private final boolean anonymous;
@@ -91,7 +93,7 @@ final class ResultTimes {
   private synchronized Derived findDerived() {
     var found = new Derived(map.get(), new BitSet());
     found.image.namespaces().stream()
-        .filter(entry -> !entry.getServedAs().isEmpty())
+        .filter(entry -> !entry.getServedAs().isEmpty() || entry.getHiddenSinceMs() != 0)
         .forEach(entry -> found.ids.set(entry.getRules().getNamespaceId()));
     reports.stream().limit(1).forEach(newest -> newest.results.keySet().forEach(found.ids::set));
     derived = found;
@@ -107,11 +109,22 @@ final class ResultTimes {
 
   /** The condition for which a namespace must not be read; otherwise empty. */
   Optional<ResultCondition> refusal(int namespaceId) {
-    List<Report> known = reports;
-    return known.isEmpty() || !isDerived(namespaceId)
-        ? Optional.empty()
-        : Optional.of(known.getFirst().of(namespaceId).condition)
-            .filter(one -> one.getCode() == Code.HIDDEN_VALUES);
+    return isDerived(namespaceId)
+        ? Optional.of(current(reports, namespaceId))
+            .filter(one -> one.getCode() == Code.HIDDEN_VALUES)
+        : Optional.empty();
+  }
+
+  /** Only the map's mark of hidden values outlasts a restart. */
+  private ResultCondition current(List<Report> known, int namespaceId) {
+    ResultCondition reported =
+        known.isEmpty() ? ResultConditions.NONE : known.getFirst().of(namespaceId).condition;
+    return map.get()
+            .namespace(namespaceId)
+            .filter(entry -> entry.getHiddenSinceMs() != 0)
+            .isPresent()
+        ? ResultConditions.worse(reported, HIDDEN)
+        : reported;
   }
 
   /**
@@ -122,8 +135,7 @@ final class ResultTimes {
    */
   void mark(ReadContext.Builder read, int namespaceId, long freshNanos, Stream<ByteString> values) {
     List<Report> known = reports;
-    ResultCondition condition =
-        known.isEmpty() ? ResultConditions.NONE : known.getFirst().of(namespaceId).condition;
+    ResultCondition condition = current(known, namespaceId);
     // A hold applies at once, and ends for a replica when it has caught up.
     Report applied = null;
     for (int i = 0; applied == null && i < known.size(); i++) {

@@ -109,4 +109,16 @@ final class ResultTimesTest {
     assertEquals(Optional.of(read(nowMs).getResultCondition()), results.refusal(VIEW));
     assertEquals(Optional.empty(), results.refusal(PLAIN));
   }
+
+  @Test
+  void theMapRefusesHiddenValuesBeforeAnyReport() {
+    var map = ClusterMap.newBuilder().setRevision(2);
+    map.addNamespaces(
+        MAP.namespace(VIEW).orElseThrow().toBuilder().clearServedAs().setHiddenSinceMs(1));
+    ClusterImage marked = ClusterImage.of(map.build());
+    results = new ResultTimes(() -> marked, false, () -> nowMs);
+    assertEquals(Code.HIDDEN_VALUES, results.refusal(VIEW).orElseThrow().getCode());
+    report(nowMs, Code.CODE_UNSPECIFIED);
+    assertEquals(Code.HIDDEN_VALUES, code());
+  }
 }

@@ -1,6 +1,8 @@
 package io.byssus.controlplane.replayers;
 
+import com.google.common.collect.Maps;
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.controlplane.replayers.FreshnessGauges.Exported;
 import io.byssus.controlplane.state.Definitions;
 import io.byssus.controlplane.state.GenerationReports;
 import io.byssus.model.ResultConditions;
@@ -19,7 +21,6 @@ import io.byssus.proto.internal.v1.StoredDefinition;
 import io.byssus.proto.kv.v1.ResultCondition;
 import io.byssus.proto.kv.v1.ResultCondition.Code;
 import io.byssus.runtime.FreshnessReports;
-import io.byssus.runtime.Meters;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Collection;
 import java.util.HashMap;
@@ -27,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.DoubleSupplier;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 
@@ -42,13 +42,12 @@ final class FreshnessBoard implements AutoCloseable {
   /** A schema migration or a short pause holds a result for less than this. */
   private static final long MAX_BRIEF_HOLD_MILLIS = 60_000;
 
-  private final MeterRegistry registry;
   private final LongSupplier millis;
 
   /** By generation. */
   private final Map<Integer, Entry> entries = new HashMap<>();
 
-  private final Map<Exported, Meters> meters = new HashMap<>();
+  private final FreshnessGauges gauges;
 
   private Map<Integer, Subject> subjects = Map.of();
 
@@ -63,8 +62,6 @@ final class FreshnessBoard implements AutoCloseable {
 
   /** By generation, the input that it or one of its inputs has lost. */
   private Map<Integer, ResultCondition> losses = Map.of();
-
-  private boolean closed;
 
   private record Subject(StoredDefinition definition, Generation generation, long firstMs) {
     ResultCondition stop() {
@@ -84,13 +81,10 @@ final class FreshnessBoard implements AutoCloseable {
   /** The generation whose results a namespace holds, and the namespace's own name. */
   private record Owner(int generation, String namespace) {}
 
-  /** A gauge of a serving generation: that of a hold, or without a code that of its staleness. */
-  private record Exported(int generation, Code hold) {}
-
   private record Entry(FreshnessReport report, long firstMs, long lastMs) {}
 
   FreshnessBoard(MeterRegistry registry, LongSupplier millis) {
-    this.registry = registry;
+    this.gauges = new FreshnessGauges(registry, this::stalenessMs);
     this.millis = millis;
   }
 
@@ -167,13 +161,21 @@ final class FreshnessBoard implements AutoCloseable {
     owners.forEach((id, owner) -> addNamespace(id, owner, response));
   }
 
+  /** By id, the last report of each namespace that holds results. */
+  synchronized Map<Integer, FreshnessReport> namespaces() {
+    return Map.copyOf(Maps.transformValues(owners, this::lastReport));
+  }
+
+  private FreshnessReport lastReport(Owner owner) {
+    Entry entry = entries.get(owner.generation);
+    return entry == null
+        ? FreshnessReport.getDefaultInstance()
+        : FreshnessReports.ofNamespace(entry.report, owner.namespace);
+  }
+
   private void addNamespace(int id, Owner owner, HeartbeatResponse.Builder response) {
     Subject subject = subjects.get(owner.generation);
-    Entry entry = entries.get(owner.generation);
-    FreshnessReport report =
-        entry == null
-            ? FreshnessReport.getDefaultInstance()
-            : FreshnessReports.ofNamespace(entry.report, owner.namespace);
+    FreshnessReport report = lastReport(owner);
     ResultCondition condition =
         ResultConditions.worse(
             obstacle(subject, report),
@@ -258,7 +260,7 @@ final class FreshnessBoard implements AutoCloseable {
       }
     }
     Map<Integer, Owner> found = owners(all.values(), image);
-    Map<Exported, Subject> exported = new HashMap<>();
+    Map<Exported, StoredDefinition> exported = new HashMap<>();
     synchronized (this) {
       subjects = all;
       owners = found;
@@ -268,12 +270,14 @@ final class FreshnessBoard implements AutoCloseable {
           (number, one) -> {
             if (entries.containsKey(number)
                 && Definitions.isServingLive(one.definition, one.generation)) {
-              exported.put(new Exported(number, Code.CODE_UNSPECIFIED), one);
+              exported.put(new Exported(number, Code.CODE_UNSPECIFIED), one.definition);
             }
-            held(number).ifPresent(held -> exported.put(new Exported(number, held.getHold()), one));
+            held(number)
+                .ifPresent(
+                    held -> exported.put(new Exported(number, held.getHold()), one.definition));
           });
     }
-    export(exported);
+    gauges.export(exported);
   }
 
   /** Updates the conditions that the leader passes along the graph. */
@@ -340,49 +344,8 @@ final class FreshnessBoard implements AutoCloseable {
     return byId;
   }
 
-  /** The registry calls the gauges under its own locks, so this does not hold the board's. */
-  private void export(Map<Exported, Subject> wanted) {
-    synchronized (meters) {
-      for (Exported gauge : List.copyOf(meters.keySet())) {
-        if (!wanted.containsKey(gauge)) {
-          meters.remove(gauge).close();
-        }
-      }
-      if (!closed) {
-        wanted.forEach(
-            (gauge, one) -> meters.computeIfAbsent(gauge, any -> register(gauge, one.definition)));
-      }
-    }
-  }
-
-  private Meters register(Exported gauge, StoredDefinition of) {
-    DoubleSupplier seconds = () -> stalenessMs(gauge.generation) / 1e3;
-    return gauge.hold == Code.CODE_UNSPECIFIED
-        ? new Meters(registry, "kind", of.getKind(), "definition", of.getName())
-            .seconds(
-                "byssus.definition.staleness",
-                "Staleness of a definition: its results include all commits and events older than"
-                    + " this",
-                seconds)
-        : new Meters(
-                registry,
-                "kind",
-                of.getKind(),
-                "definition",
-                of.getName(),
-                "condition",
-                gauge.hold.name())
-            .seconds(
-                "byssus.definition.held",
-                "Staleness of a definition whose results are held, by the code of their condition",
-                seconds);
-  }
-
   @Override
   public void close() {
-    synchronized (meters) {
-      closed = true;
-      export(Map.of());
-    }
+    gauges.close();
   }
 }

@@ -8,6 +8,7 @@ import io.byssus.controlplane.leader.Leadership;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.GenerationPlanner;
 import io.byssus.controlplane.state.GenerationReports;
+import io.byssus.controlplane.state.HiddenResults;
 import io.byssus.controlplane.state.OperationPlanner;
 import io.byssus.model.Formats;
 import io.byssus.proto.admin.v1.NodeRole;
@@ -146,6 +147,7 @@ public final class ReplayerWork implements LeaderTask {
     freshness.update(state.definitions().all(), state.image(), reports);
     alerts.update(state.definitions().all(), reports, term.nanos());
     List<ControlCommand> plan = new ArrayList<>(generations.plan(state, nowMs, reports));
+    plan.addAll(HiddenResults.plan(state, freshness.namespaces(), nowMs));
     plan.addAll(
         OperationPlanner.plan(
             state,

@@ -112,6 +112,7 @@ public final class ControlPlaneStateMachine {
       case END_OPERATION -> OperationRules.end(state, command.getEndOperation(), now);
       case FORGET_OPERATIONS -> OperationRules.forget(state, command.getForgetOperations());
       case SET_QUOTA -> Changes.of(NamespaceQuotas.set(image, command.getSetQuota()));
+      case HIDE_RESULTS -> Changes.of(HiddenResults.set(image, command.getHideResults()));
       case SET_CALLER_LIMIT -> Changes.of(NamespaceQuotas.set(image, command.getSetCallerLimit()));
       case START_BACKUP -> BackupRules.start(state, command.getStartBackup(), now);
       case RECORD_SNAPSHOTS -> CatalogRules.record(state, command.getRecordSnapshots(), now);

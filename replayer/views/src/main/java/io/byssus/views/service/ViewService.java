@@ -9,14 +9,19 @@ import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.FieldChecks;
 import io.byssus.model.GrpcErrors;
+import io.byssus.model.Permission;
+import io.byssus.model.ResultConditions;
+import io.byssus.proto.access.v1.Level;
 import io.byssus.proto.changes.v1.SubscribeRequest;
 import io.byssus.proto.changes.v1.SubscribeResponse;
+import io.byssus.proto.kv.v1.ResultCondition.Code;
 import io.byssus.proto.views.v1.AwaitChangesRequest;
 import io.byssus.proto.views.v1.AwaitChangesResponse;
 import io.byssus.proto.views.v1.FindResponse;
 import io.byssus.proto.views.v1.GetFreshnessRequest;
 import io.byssus.proto.views.v1.GetFreshnessResponse;
 import io.byssus.proto.views.v1.QueryRequest;
+import io.byssus.proto.views.v1.SourceFreshness;
 import io.byssus.proto.views.v1.ViewServiceGrpc;
 import io.byssus.proto.views.v1.WatchDocumentsRequest;
 import io.byssus.runtime.Rpcs;
@@ -153,16 +158,29 @@ public final class ViewService implements BindableService, AutoCloseable {
   }
 
   private CompletableFuture<GetFreshnessResponse> getFreshness(GetFreshnessRequest request) {
+    Caller caller = Caller.current();
     return answer(
         request.getView(),
         FRESHNESS_WAIT_SECONDS,
         (view, waits) -> {
           GetFreshnessResponse.Builder answer = GetFreshnessResponse.newBuilder();
           for (ViewSource source : view.sources()) {
-            answer.addSources(view.freshness(source, waits));
+            answer.addSources(shown(view.freshness(source, waits), request.getView(), caller));
           }
           return answer.build();
         });
+  }
+
+  /** An obstacle can name tables, columns and indirect inputs. */
+  private static SourceFreshness shown(SourceFreshness source, String view, Caller caller) {
+    if (source.getHeldBy().isEmpty()
+        || caller.may(new Permission(Level.DESCRIBE, ViewSpec.NAME, view))) {
+      return source;
+    }
+    Code code = source.getHold() == Code.CODE_UNSPECIFIED ? Code.BEHIND : source.getHold();
+    return source.toBuilder()
+        .setHeldBy(ResultConditions.anonymous(ResultConditions.of(code, "")).getReason())
+        .build();
   }
 
   private CompletableFuture<FindResponse> find(IndexQuery query) {
