@@ -1,9 +1,12 @@
 package io.byssus.changes.source;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
 import io.byssus.changes.database.ChangeStream;
 import io.byssus.changes.database.CompressedJson;
 import io.byssus.changes.source.TopicRecords.Position;
+import io.byssus.tables.StaleColumns;
 import io.byssus.tables.TableName;
 import java.util.Collection;
 import java.util.HashMap;
@@ -22,6 +25,10 @@ final class CapturedColumns {
 
   private final Map<String, ?> key;
   private final Map<TableName, Table> tables = new HashMap<>();
+
+  /** The columns that have returned, and count as missing until their snapshot is due. */
+  private final SetMultimap<TableName, String> returning = HashMultimap.create();
+
   private boolean unsaved;
 
   /**
@@ -50,6 +57,7 @@ final class CapturedColumns {
   void define(TableName name, List<String> columns, boolean withheld) {
     Table before = table(name);
     Set<String> present = Set.copyOf(columns.stream().filter(c -> !c.isEmpty()).toList());
+    returning.putAll(name, Sets.intersection(before.missing, present));
     Set<String> unpublished =
         Sets.union(before.unpublished, Sets.difference(present, before.present));
     put(
@@ -58,6 +66,15 @@ final class CapturedColumns {
             present,
             Set.copyOf(Sets.difference(Sets.union(before.present, before.missing), present)),
             withheld ? Set.copyOf(unpublished) : Set.of()));
+  }
+
+  /**
+   * Records the columns for which readers of a table wait anyway. A binlog reports a column before
+   * the notice that requests its snapshot, and a poll can end between the two. A reader that has
+   * skipped rows would then pass for current.
+   */
+  void awaited(TableName name, StaleColumns stale) {
+    returning.get(name).removeIf(column -> stale.all() || stale.names().contains(column));
   }
 
   /** Records that the rows of a table are published with all its columns. */
@@ -69,7 +86,10 @@ final class CapturedColumns {
   /** The columns that a table had earlier, and no longer has. */
   Set<String> missing(TableName name) {
     Table table = tables.get(name);
-    return table == null ? Set.of() : table.missing;
+    Set<String> missing = table == null ? Set.of() : table.missing;
+    return returning.containsKey(name)
+        ? Set.copyOf(Sets.union(missing, returning.get(name)))
+        : missing;
   }
 
   /** Whether a table's topic can have values in one of some columns, in any letter case. */

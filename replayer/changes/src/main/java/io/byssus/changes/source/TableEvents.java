@@ -230,6 +230,7 @@ final class TableEvents {
     if (notice.event() instanceof ColumnNotice.Columns columns) {
       boolean isWithheld = withheld.guard().obstacle(notice.table()).isPresent();
       holds.columns().define(notice.table(), columns.names(), isWithheld);
+      holds.columns().awaited(notice.table(), due.stale(notice.table()));
     }
     affected.forEach(
         table -> redefined(table, StaleColumns.ALL, "its columns have changed", position, records));
@@ -246,6 +247,7 @@ final class TableEvents {
     status.exists(table, true);
     copies.outdated(table);
     status.forget(table);
+    holds.columns().awaited(table, StaleColumns.ALL);
     if (obstacle.isPresent()) {
       status.leftOut(table, obstacle.get());
       interrupt(table, position, records);

@@ -114,7 +114,9 @@ final class SelfProbesTest implements ModelStream {
     assertEquals(Map.of("amount", 10_000L), held.getMissingColumnsMap());
 
     holds.columns().define(TABLE, List.of("id", "amount"), false);
+    assertEquals(Code.COLUMN_MISSING, respond(new ColumnUse(Set.of("amount"), false)).hold());
     due.need(TABLE, new StaleColumns(false, Set.of("amount"), Set.of("gross")), false);
+    holds.columns().awaited(TABLE, due.stale(TABLE));
     request(WHOLE_TABLE, RequestReader.OWN);
     held = pollAt(22_000).getHeldTables(0);
     assertEquals(10_000, held.getAsOfMs());

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.byssus.changes.database.ColumnNotice.Columns;
 import io.byssus.changes.hiding.HiddenColumnGuard;
 import io.byssus.proto.kv.v1.ResultCondition.Code;
+import io.byssus.tables.StaleColumns;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TableSelection;
 import java.util.List;
@@ -53,6 +54,18 @@ final class TableHoldsTest {
     assertEquals(Optional.empty(), next.save());
     next.define(USERS, List.of("id"), false);
     assertEquals(Set.of("a", "b"), next.missing(USERS));
+  }
+
+  @Test
+  void aColumnThatHasReturnedHoldsItsReadersUntilItsSnapshotIsDue() {
+    columns.define(USERS, List.of("id", "a"), false);
+    columns.define(USERS, List.of("id", "b"), false);
+    columns.define(USERS, List.of("id", "a"), false);
+    columns.awaited(USERS, StaleColumns.NONE);
+    assertEquals(Set.of("a", "b"), columns.missing(USERS));
+
+    columns.awaited(USERS, new StaleColumns(false, Set.of("a"), Set.of("b")));
+    assertEquals(Set.of("b"), columns.missing(USERS));
   }
 
   private static Columns columns(String id, String... names) {
