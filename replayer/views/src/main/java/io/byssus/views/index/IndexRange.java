@@ -141,15 +141,14 @@ final class IndexRange {
   }
 
   /**
-   * Whether a document is returned at an entry. It must still produce that entry, and no earlier
-   * one in this range, so that it is returned once even if several of its elements match.
+   * The place of a document in the query's result; empty if it does not match. That is its first
+   * entry in this range, so that it is returned once even if several of its elements match.
    */
-  boolean returns(ByteString entry, RowKey key, byte[] document) {
+  Optional<ByteString> place(RowKey key, byte[] document) {
     return index.entries(document).stream()
         .filter(each -> targets.contains(each.target()))
         .map(each -> ByteString.copyFromUtf8(index.link().text(each.order(), key)))
         .filter(this::contains)
-        .min(order())
-        .equals(Optional.of(entry));
+        .min(order());
   }
 }

@@ -21,19 +21,25 @@ import io.byssus.proto.kv.v1.ResultCondition;
 import io.byssus.proto.kv.v1.ScanRequest;
 import io.byssus.proto.kv.v1.ScanResult;
 import io.byssus.proto.views.v1.FindResponse;
+import io.byssus.proto.views.v1.FoundDocument;
 import io.byssus.tables.RowKey;
 import io.grpc.Context;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
  * Reads a page of an index: scans its entries, and fetches their documents. Entries and documents
- * are written independently, so a document is returned only if it still produces its entry. With a
- * filter, both steps are repeated until the page is full or its budget is used up.
+ * are written independently, so a document is returned at the entry that it produces now, if that
+ * lies within the page. With a filter, both steps are repeated until the page is full or its budget
+ * is used up.
  */
 public final class IndexSearch {
   /** The number of documents of the maximum size that fit into a response. */
@@ -112,6 +118,11 @@ public final class IndexSearch {
     private final Executor inCall;
     private final ResultAge age = new ResultAge();
     private final FindResponse.Builder response = FindResponse.newBuilder();
+
+    /** The documents by their places. */
+    private final NavigableMap<ByteString, FoundDocument> found;
+
+    private final Set<RowKey> examined = new HashSet<>();
     private Optional<DocumentFilter> filter = Optional.empty();
     private int scanned;
     private long scannedBytes;
@@ -125,6 +136,7 @@ public final class IndexSearch {
       this.generation = generation;
       this.index = query.index(generation.plan());
       this.range = new IndexRange(query.request(), index);
+      this.found = new TreeMap<>(range.order());
       if (!query.lastEntry().map(range::contains).orElse(true)) {
         throw IndexQuery.foreignToken();
       }
@@ -196,10 +208,9 @@ public final class IndexSearch {
 
     /** The number of entries that should fill the page, at the share that has passed so far. */
     private int wanted() {
-      int found = response.getDocumentsCount();
-      long missing = (long) query.limit() - found;
+      long missing = (long) query.limit() - found.size();
       long estimate =
-          scanned == 0 ? missing : 1 + missing * scanned * 5 / (4L * Math.max(1, found));
+          scanned == 0 ? missing : 1 + missing * scanned * 5 / (4L * Math.max(1, found.size()));
       return (int)
           Math.min(estimate, Math.min(Limits.MAX_MULTI_GET_KEYS, query.scanLimit() - scanned));
     }
@@ -303,23 +314,33 @@ public final class IndexSearch {
       scanned++;
       scannedBytes += json.size();
       byte[] document = json.toByteArray();
-      if (!result.hasRecord() || !range.returns(entry, key, document)) {
+      Optional<ByteString> place =
+          result.hasRecord() ? range.place(key, document) : Optional.empty();
+      if (place.isEmpty()) {
         if (ErrorValue.occursIn(json)) {
           // The index may not list it as omitted yet.
           incomplete("the page omits a document that has an error value");
         }
-      } else if (filter.map(each -> each.holds(key, document)).orElse(true)) {
-        response
-            .addDocumentsBuilder()
-            .setPartitionKey(key.partitionKey())
-            .setSortKey(key.sortKey())
-            .setJsonBytes(json);
+      } else if (!isInEarlierPage(place.get())
+          && examined.add(key)
+          && filter.map(each -> each.holds(key, document)).orElse(true)) {
+        found.put(
+            place.get(),
+            FoundDocument.newBuilder()
+                .setPartitionKey(key.partitionKey())
+                .setSortKey(key.sortKey())
+                .setJsonBytes(json)
+                .build());
         responseBytes += json.size() + key.bytes();
       }
     }
 
+    private boolean isInEarlierPage(ByteString place) {
+      return query.lastEntry().filter(end -> range.order().compare(place, end) <= 0).isPresent();
+    }
+
     private boolean isFull() {
-      return response.getDocumentsCount() == query.limit();
+      return found.size() == query.limit();
     }
 
     private boolean isOverBudget() {
@@ -329,6 +350,8 @@ public final class IndexSearch {
     }
 
     private FindResponse end(boolean more) {
+      // A document that has moved beyond the last entry belongs to a later page.
+      response.addAllDocuments((more ? found.headMap(last, true) : found).values());
       if (more) {
         response.setNextPageToken(query.token(generation.names().generation(), last));
       }

@@ -215,6 +215,30 @@ class IndexesTest {
   }
 
   @Test
+  void aDocumentThatHasMovedIsReturnedOnceAtItsNewPlaceBeforeItIsIndexedAgain() {
+    var prices = new MemoryIndex("[{name: price, orderBy: {price: number}}]");
+    for (int id = 1; id <= 4; id++) {
+      prices.put(id, "{\"price\":" + id * 10 + "}");
+    }
+    prices.documents.put(new RowKey("1", ""), "{\"price\":35}");
+
+    assertEquals(List.of("2", "3", "1", "4"), prices.find(MemoryIndex.query("price")));
+    assertEquals(
+        List.of("4", "1", "3", "2"), prices.find(MemoryIndex.query("price").setReverse(true)));
+    assertEquals(List.of("2", "3"), prices.find(MemoryIndex.query("price").setThrough("30")));
+
+    var first = prices.page(MemoryIndex.query("price").setLimit(2)).join();
+    prices.put(1, "{\"price\":35}");
+    assertEquals(1, first.getDocumentsCount());
+    assertEquals("2", first.getDocuments(0).getPartitionKey());
+    var rest =
+        prices.page(MemoryIndex.query("price").setPageToken(first.getNextPageToken())).join();
+    assertEquals(
+        List.of("3", "1", "4"),
+        rest.getDocumentsList().stream().map(found -> found.getPartitionKey()).toList());
+  }
+
+  @Test
   void aTokenKeepsItsGenerationUntilThatIsRemoved() {
     ClusterMap.Builder map = ClusterMap.newBuilder();
     map.addNamespacesBuilder().getRulesBuilder().setNamespaceId(1).setName("_view-v-7");
