@@ -21,6 +21,7 @@ const part = (name, fields) => ({
   error: '',
   progress: '',
   warnings: [],
+  skippedChanges: [],
   recordsPerSecond: 0,
   lagRecords: '0',
   ...fields,
@@ -103,6 +104,30 @@ test('a definition without a backlog shows since when it lacks commits', () => {
   assert.deepEqual(aged('View', 'documents', 2000), ['Serving', '0 records', 98_000]);
   assert.deepEqual(aged('View', 'documents', 61_000), ['Stale', '1 min 1 s', 39_000]);
   assert.deepEqual(aged('Sink', 'shop.a', 61_000), ['Stale', '1 min 1 s', 39_000]);
+});
+
+test('a held definition is a problem at once, also if its cause is not visible', () => {
+  const held = (hold) => {
+    const stored = reader('Aggregate', 2, 'shop.a');
+    stored.generations[0].freshness = { stalenessMs: '2000', asOfMs: '1', heldBy: 'a reason', hold };
+    return stored;
+  };
+  const [{ tone, state, problems }] = assess([held('COLUMN_MISSING')]);
+  assert.deepEqual([tone, state, problems[0].text], ['bad', 'Held', 'a reason']);
+  assert.deepEqual(
+    ['BEHIND', 'PAUSED', 'REREADING', 'A_LATER_CODE'].flatMap((hold) => states(held(hold))),
+    ['Serving', 'Stale', 'Held', 'Held'],
+  );
+});
+
+test('a warning about results is a problem, and advice is none', () => {
+  const advice = "with 'publish: latest', subscribers do not receive every change";
+  const signal = (...warnings) => definition('Signal', 'a', [generation(2, replayers([part('events', { warnings })]))]);
+  const [{ tone, state, warnings }] = assess([signal(advice, '1 event could not be read')]);
+  assert.deepEqual([tone, state, warnings[0]], ['warn', 'Warning', '1 event could not be read']);
+  assert.deepEqual(states(signal(advice)), ['Serving']);
+  assert.deepEqual(states(source(part('capture', { warnings: ['the log is kept for a day'] }))), ['Serving']);
+  assert.deepEqual(states(source(part('capture', { warnings: ['a gap'], skippedChanges: ['a gap'] }))), ['Warning']);
 });
 
 test('a replayer that reports no rate is not taken for a stalled one', () => {

@@ -9,7 +9,7 @@ import {
   unescapeBytes,
 } from '../../dispatcher/src/main/resources/console/lib/bytes.js';
 import { count, duration, shellWord, size } from '../../dispatcher/src/main/resources/console/lib/format.js';
-import { indentJson, parseExact } from '../../dispatcher/src/main/resources/console/lib/json.js';
+import { errorsIn, indentJson, parseExact, parseValues } from '../../dispatcher/src/main/resources/console/lib/json.js';
 
 const base64 = (text) => Buffer.from(text).toString('base64');
 const indented = (text) =>
@@ -80,4 +80,26 @@ test('figures are formatted with their units, and counts are exact', () => {
 
 test('a suggested command quotes what a shell would interpret', () => {
   assert.deepEqual(['a/b', "it's $(x)"].map(shellWord), ['a/b', "'it'\\''s $(x)'"]);
+});
+
+test('the values of an index query are exact, and a malformed list is refused', () => {
+  assert.deepEqual(parseValues('NL, BE'), ['NL, BE']);
+  assert.deepEqual(parseValues(' ["[a]", 9007199254740993, true]'), ['[a]', '9007199254740993', 'true']);
+  assert.deepEqual(parseValues('[["NL", 1.50], ["BE", 2]]'), ['NL', '1.50', 'BE', '2']);
+  for (const text of ["['NL','BE']", '[NL, BE]', '["NL",]', '["NL"', '[]', '[null]', '[{"a": 1}]']) {
+    assert.equal(parseValues(text), undefined, text);
+  }
+});
+
+test('error values are found at any depth, but not inside a text', () => {
+  const error = '{"byssus_error":{"code":"TOO_LARGE","message":"why"}}';
+  assert.deepEqual(errorsIn(`{"a":[1,{"b":${error}}],"c":null}`), [
+    { path: 'a[1].b', code: 'TOO_LARGE', message: 'why' },
+  ]);
+  assert.deepEqual(errorsIn('{"byssus_error":"DOCUMENT_FAILED","reason":"why"}'), [
+    { path: '', code: 'DOCUMENT_FAILED', message: 'why' },
+  ]);
+  assert.deepEqual(errorsIn(JSON.stringify({ quoted: error, name: 'byssus_error' })), []);
+  assert.deepEqual(errorsIn('"byssus_error": not JSON'), []);
+  assert.equal(errorsIn(`${'['.repeat(50_000)}${error}${']'.repeat(50_000)}`).length, 1);
 });

@@ -2,6 +2,7 @@
 
 const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|[{}[\],:]|[^\s{}[\],:"]+/g;
 const MAX_INDENT = 40;
+const ERROR_FIELD = 'byssus_error';
 
 /** @param {string} text */
 export function isJson(text) {
@@ -47,4 +48,39 @@ export function indentJson(text) {
     if (token === ':') return { kind: '', text: ': ' };
     return { kind: next === ':' ? 'name' : token.startsWith('"') ? 'string' : 'literal', text: token };
   });
+}
+
+/**
+ * Finds the values that could not be computed. `path` is empty if the whole text is such a value.
+ * @param {string} text
+ * @returns {{path: string, code: string, message: string}[]}
+ */
+export function errorsIn(text) {
+  if (!text.includes(`"${ERROR_FIELD}"`) || !isJson(text)) return [];
+  const errors = [];
+  const values = [{ path: '', value: JSON.parse(text) }];
+  // The loop appends to its array, because a user's value can be nested too deeply for recursion.
+  for (const { path, value } of values) {
+    if (typeof value !== 'object' || value === null) continue;
+    const error = value[ERROR_FIELD];
+    // The marker of a whole row or document has only a code in this field.
+    const { code, message = '' } = typeof error === 'string' ? { code: error, message: value.reason } : (error ?? {});
+    if (code) errors.push({ path, code: `${code}`, message: `${message}` });
+    for (const [name, child] of Object.entries(value)) {
+      values.push({ path: Array.isArray(value) ? `${path}[${name}]` : path ? `${path}.${name}` : name, value: child });
+    }
+  }
+  return errors;
+}
+
+/**
+ * Reads the values of an index query: the items of a JSON list, or else the text itself.
+ * @param {string} text
+ * @returns {string[] | undefined} undefined if the text begins like a list, but is not a list of texts, numbers or booleans
+ */
+export function parseValues(text) {
+  if (!text.trimStart().startsWith('[')) return [text];
+  if (!isJson(text)) return undefined;
+  const items = /** @type {unknown[]} */ (parseExact(text)).flat();
+  return items.length > 0 && items.every((item) => typeof item !== 'object') ? items.map(String) : undefined;
 }

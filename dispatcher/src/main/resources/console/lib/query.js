@@ -59,7 +59,8 @@ export function useQuery(load, inputs, everyMs) {
  * @param {unknown} error
  */
 function isFinal(error) {
-  return error instanceof ApiError && ['not_found', 'permission_denied'].includes(error.code);
+  if (!(error instanceof ApiError)) return false;
+  return ['not_found', 'permission_denied'].includes(error.code) || error.reason === 'RESULT_HELD';
 }
 
 /**

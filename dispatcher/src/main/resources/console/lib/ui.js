@@ -141,3 +141,12 @@ export function CopyButton({ text }) {
 export function Command({ text }) {
   return html`<div class="command"><code>${text}</code><${CopyButton} text=${() => text} /></div>`;
 }
+
+/**
+ * A message from the cluster, with its quoted commands as code.
+ * @param {{text: string}} props
+ */
+export function Advice({ text }) {
+  const parts = text.split(/'(byssus [^']*)'/);
+  return html`<span class="advice">${parts.map((part, i) => (i % 2 ? html`<code>${part}</code>` : part))}</span>`;
+}

@@ -1,14 +1,15 @@
 import { escapeBytes, fromBase64, hex, utf8 } from './bytes.js';
-import { plural } from './format.js';
-import { indentJson, isJson } from './json.js';
+import { count, plural } from './format.js';
+import { errorsIn, indentJson, isJson } from './json.js';
 import { html, useMemo, useState } from './preact.js';
-import { CopyButton, Segmented } from './ui.js';
+import { Badge, CopyButton, Notice, Segmented } from './ui.js';
 
 /** Larger documents are indented without colours, because each coloured token is an element. */
 const MAX_COLOURED_TOKENS = 10_000;
 const PREVIEW_BYTES = 240;
 /** Formatting a value of 1 MiB blocks the page for seconds, so the rest is shown only on request. */
 const FIRST_BYTES = 65_536;
+const MAX_LISTED_ERRORS = 5;
 
 /**
  * A value as JSON, text or hex. Pass either `base64` or `text`.
@@ -37,6 +38,7 @@ export function Value({ base64, text }) {
   const copied = () => (format === 'Hex' ? Array.from(bytes, hex).join('') : (decoded ?? escapeBytes(bytes)));
 
   return html`<div class="value">
+    <${ErrorValues} text=${decoded ?? ''} />
     <div class="value-bar">
       <${Segmented} label="Format" options=${formats} value=${format} onChange=${setChosen} />
       <span class="muted">${cut && 'first 64 KiB of '}${plural(bytes.length, 'byte')}</span>
@@ -52,7 +54,37 @@ export function Value({ base64, text }) {
  * @param {{text: string}} props
  */
 export function Json({ text }) {
-  return html`<pre class="code" tabindex="0">${useMemo(() => (isJson(text) ? colouredJson(text) : text), [text])}</pre>`;
+  return html`<${ErrorValues} text=${text} />
+    <pre class="code" tabindex="0">${useMemo(() => (isJson(text) ? colouredJson(text) : text), [text])}</pre>`;
+}
+
+/**
+ * Lists the parts of a value that could not be computed.
+ * @param {{text: string}} props
+ */
+function ErrorValues({ text }) {
+  const errors = useMemo(() => errorsIn(text), [text]);
+  if (errors.length === 0) return null;
+  const more = errors.length - MAX_LISTED_ERRORS;
+  return html`<div class="error-values"><${Notice} tone="bad" title="${plural(errors.length, 'value')} could not be computed">
+    ${errors
+      .slice(0, MAX_LISTED_ERRORS)
+      .map(
+        ({ path, code, message }) =>
+          html`<div>${path && html`<code>${path}</code>: `}${code}${message && `, ${message}`}</div>`,
+      )}
+    ${more > 0 && `and ${count(more)} more`}
+  <//></div>`;
+}
+
+/**
+ * Marks the preview of a value that contains an error, which may be beyond the preview's end. Pass either `base64` or
+ * `text`.
+ * @param {{base64?: string, text?: string}} props
+ */
+export function ErrorMark({ base64, text }) {
+  const [error] = useMemo(() => errorsIn(text ?? atob(base64 ?? '')), [base64, text]);
+  return error ? html`<${Badge} tone="bad" title=${error.code}>Error<//> ` : null;
 }
 
 /**

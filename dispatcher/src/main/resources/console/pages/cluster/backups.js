@@ -7,8 +7,7 @@ import { href, navigate } from '../../lib/router.js';
 import { may } from '../../lib/session.js';
 import { Empty, Loaded } from '../../lib/states.js';
 import { Table } from '../../lib/table.js';
-import { Badge, Card, CopyButton, Notice, Stat, Time } from '../../lib/ui.js';
-import { Advice } from './health.js';
+import { Advice, Badge, Card, CopyButton, Notice, Stat, Time } from '../../lib/ui.js';
 
 /** @typedef {byssus.admin.v1.Backup} Backup */
 

@@ -2,7 +2,7 @@ import { call } from '../../lib/api.js';
 import { label, plural } from '../../lib/format.js';
 import { html } from '../../lib/preact.js';
 import { useQuery } from '../../lib/query.js';
-import { Badge, Notice } from '../../lib/ui.js';
+import { Advice, Badge, Notice } from '../../lib/ui.js';
 
 const REFRESH_MS = 5000;
 const TONES = { FAULT: 'bad', RISK: 'warn', NOTE: 'neutral', SEVERITY_UNSPECIFIED: 'neutral' };
@@ -43,13 +43,4 @@ function Findings({ findings }) {
       </li>`,
     )}
   </ul>`;
-}
-
-/**
- * A message from the cluster, with its quoted commands as code.
- * @param {{text: string}} props
- */
-export function Advice({ text }) {
-  const parts = text.split(/'(byssus [^']*)'/);
-  return html`<span class="advice">${parts.map((part, i) => (i % 2 ? html`<code>${part}</code>` : part))}</span>`;
 }

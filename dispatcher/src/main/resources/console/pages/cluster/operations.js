@@ -8,8 +8,7 @@ import { href } from '../../lib/router.js';
 import { may } from '../../lib/session.js';
 import { Empty, Loaded } from '../../lib/states.js';
 import { Table, TokenPager } from '../../lib/table.js';
-import { Badge, Card, Facts, Meter, Notice, Time } from '../../lib/ui.js';
-import { Advice } from './health.js';
+import { Advice, Badge, Card, Facts, Meter, Notice, Time } from '../../lib/ui.js';
 
 /** @typedef {byssus.operations.v1.Operation} Operation */
 

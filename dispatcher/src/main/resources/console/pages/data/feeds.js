@@ -1,12 +1,13 @@
 // The streams that a live tail can follow, converted to one kind of entry.
 import { call, stream } from '../../lib/api.js';
 import { showKey, unescapeBytes } from '../../lib/bytes.js';
+import { errorsIn } from '../../lib/json.js';
 import { preview } from '../../lib/value.js';
 
 /**
  * A change. It holds only the beginning of its value, so that large values do not accumulate.
  * @typedef {{timeMs: string, kind: 'Put' | 'Deleted' | 'Expired' | 'Truncated', key: string, isRecordKey?: boolean,
- *     table?: string, value: string}} Entry
+ *     table?: string, value: string, hasError?: boolean}} Entry
  * @typedef {(signal: AbortSignal, onDelayed: (shards: number[]) => void) => AsyncIterable<Entry[]>} Feed
  */
 
@@ -102,7 +103,6 @@ export function tableFeed(sink, source, keyPrefix) {
 function entryOf({ kind, key, after, commitMs }) {
   if (kind === 'SNAPSHOT_ENDED') return [];
   const value = after.length > PREVIEW_CHARACTERS ? `${after.slice(0, PREVIEW_CHARACTERS)}…` : after;
-  return [
-    { timeMs: commitMs, kind: kind === 'DELETED' ? 'Deleted' : kind === 'TRUNCATED' ? 'Truncated' : 'Put', key, value },
-  ];
+  const shown = kind === 'DELETED' ? 'Deleted' : kind === 'TRUNCATED' ? 'Truncated' : 'Put';
+  return [{ timeMs: commitMs, kind: shown, key, value, hasError: errorsIn(after).length > 0 }];
 }

@@ -7,8 +7,8 @@ import { href } from '../../lib/router.js';
 import { may } from '../../lib/session.js';
 import { Forbidden, Loaded } from '../../lib/states.js';
 import { Card, Page, Tabs } from '../../lib/ui.js';
-import { keyOf } from '../pipelines/health.js';
-import { StaleNotices } from '../pipelines/problems.js';
+import { assess } from '../pipelines/health.js';
+import { DefinitionLink, StateBadge } from '../pipelines/problems.js';
 import { Find } from './find.js';
 import { Namespaces } from './namespaces.js';
 import { Records } from './records.js';
@@ -22,6 +22,8 @@ import { sizeSummary } from './usage.js';
  * @typedef {{name: string, namespace: byssus.admin.v1.Namespace, sizes?: byssus.admin.v1.NamespaceSizes,
  *     owner?: byssus.definitions.v1.Definition, query: URLSearchParams}} NamespaceView
  */
+
+const REFRESH_MS = 10_000;
 
 const VIEWS = [
   { id: '', title: 'Records', view: Records },
@@ -41,18 +43,24 @@ function NamespacePage({ name, query }) {
   const described = useQuery(
     (signal) => call('byssus.admin.v1.AdminService/DescribeNamespace', { name }, signal),
     [name],
-    10_000,
+    REFRESH_MS,
   );
   const served = described.data?.namespace?.servedAs;
-  const found = useQuery(async (signal) => ({ owner: served ? await findOwner(served, signal) : undefined }), [served]);
-  const owner = found.data?.owner;
+  const found = useQuery(
+    async (signal) => ({ health: served ? await findOwner(served, signal) : undefined }),
+    [served],
+    REFRESH_MS,
+  );
+  const health = found.data?.health;
+  const owner = health?.definition;
   const current = VIEWS.find(({ id }) => id === query.get('tab')) ?? { id: '', view: Records };
   const offered = VIEWS.filter(({ id, kind }) => !kind || kind === owner?.kind || id === current.id);
   const tabs = offered.map(({ id, title }) => ({ id, title, href: href(['data', name], { tab: id }) }));
   const summary = html`<span class="muted">${sizeSummary(described.data?.sizes)}</span>`;
   const writer =
-    owner &&
-    html`<span class="muted">Written by <a href=${href(['pipelines', owner.kind, owner.name])}>${owner.kind} ${owner.name}</a></span>`;
+    health &&
+    html`<span class="muted">Written by <${DefinitionLink} ...${owner} /></span>
+      ${!found.error && html`<${StateBadge} health=${health} />`}`;
 
   /** @param {byssus.admin.v1.DescribeNamespaceResponse} response */
   function content({ namespace, sizes }) {
@@ -65,7 +73,6 @@ function NamespacePage({ name, query }) {
   }
 
   return html`<${Page} title=${name} crumbs=${[['Data', href(['data'])]]} badge=${summary} actions=${writer}>
-    ${owner && html`<${StaleNotices} select=${(/** @type {typeof owner} */ each) => keyOf(each) === keyOf(owner)} />`}
     <${Tabs} tabs=${tabs} current=${current.id} />
     <${Loaded} query=${described}>${content}<//>
   <//>`;
@@ -76,7 +83,7 @@ function NamespacePage({ name, query }) {
  * @param {AbortSignal} signal
  */
 async function findOwner(name, signal) {
-  return (await listDefinitions({ withStatus: true }, signal)).find(({ generations }) =>
-    generations.some(({ state, namespaces }) => state === 'SERVING' && Object.hasOwn(namespaces, name)),
+  return assess(await listDefinitions({ withStatus: true }, signal)).find(
+    ({ generation: { state, namespaces } }) => state === 'SERVING' && Object.hasOwn(namespaces, name),
   );
 }

@@ -8,7 +8,8 @@ import { identity, may } from '../../lib/session.js';
 import { Empty, Loaded } from '../../lib/states.js';
 import { Pager, Table } from '../../lib/table.js';
 import { Badge, Card, Command, Facts, Segmented } from '../../lib/ui.js';
-import { preview, Value } from '../../lib/value.js';
+import { ErrorMark, preview, Value } from '../../lib/value.js';
+import { ResultCondition } from '../pipelines/condition.js';
 import { EditButtons } from './edit.js';
 import { readSnippets } from './snippets.js';
 import { SourceRows } from './source-rows.js';
@@ -43,17 +44,19 @@ export function RecordPanel({ name, namespace, owner, query, keyText, gets, onWr
 
   /** @param {byssus.kv.v1.GetResponse} response */
   function content({ record, context }) {
+    const derived = Boolean(namespace.servedAs);
+    const condition = derived && html`<${ResultCondition} reads=${[context]} />`;
     if (!record) {
-      const writable = !namespace.servedAs && !version && namespace.spec?.conflictRule !== 'VERSION';
-      return html`<${Empty} title=${version ? 'This version is deleted or no longer kept' : 'No record has this key'}
+      const writable = !derived && !version && namespace.spec?.conflictRule !== 'VERSION';
+      return html`${condition}<${Empty} title=${version ? 'This version is deleted or no longer kept' : 'No record has this key'}
         command=${writable && `byssus kv put ${name} -- ${shellWord(keyText)} VALUE`} />`;
     }
-    return html`<${Value} base64=${record.value} />
+    return html`${condition}<${Value} base64=${record.value} />
       <${Facts} facts=${[
         ['Version', html`<code>${record.version}</code>`],
         ['Expires', Number(record.expiresMs) ? dateTime(record.expiresMs) : 'Never'],
         ['Shard', context?.shard],
-        ['Maximum staleness', staleness(context, Boolean(owner))],
+        ['Maximum staleness', !derived && context && Number(context.ageMs) > 0 && duration(context.ageMs)],
       ]} />`;
   }
 
@@ -63,17 +66,6 @@ export function RecordPanel({ name, namespace, owner, query, keyText, gets, onWr
     ${read.data && html`<${Versions} name=${name} namespace=${namespace} recordKey=${key} shown=${read.data.record?.version} older=${query.get('older') ?? ''} />`}
     <${Snippets} name=${namespace.servedAs || name} recordKey=${key} />
   </div>`;
-}
-
-/**
- * The age of a derived value counts from its sources, and that of any other from the log.
- * @param {byssus.kv.v1.ReadContext | undefined} context
- * @param {boolean} derived
- */
-function staleness(context, derived) {
-  if (context?.resultAgeMs !== undefined) return duration(context.resultAgeMs);
-  if (derived) return 'Unknown';
-  return context && Number(context.ageMs) > 0 && duration(context.ageMs);
 }
 
 /** @param {{name: string, recordKey: byssus.kv.v1.Key}} props */
@@ -118,7 +110,8 @@ function Versions({ name, namespace, recordKey: key, shown, older }) {
     {
       title: 'Value',
       class: 'mono clip',
-      cell: ({ value }) => (value === undefined ? html`<${Badge}>Deleted<//>` : preview(value)),
+      cell: ({ value }) =>
+        value === undefined ? html`<${Badge}>Deleted<//>` : html`<${ErrorMark} base64=${value} />${preview(value)}`,
     },
   ];
   return html`<${Card} title="Versions" note=${kept === 1 ? 'The namespace keeps only the newest.' : `The namespace keeps up to ${kept}.`} flush>

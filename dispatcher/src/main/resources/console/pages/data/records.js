@@ -6,7 +6,8 @@ import { href, hrefWith, navigate } from '../../lib/router.js';
 import { Empty, Loaded } from '../../lib/states.js';
 import { Table, TokenPager } from '../../lib/table.js';
 import { Card, Notice } from '../../lib/ui.js';
-import { preview } from '../../lib/value.js';
+import { ErrorMark, preview } from '../../lib/value.js';
+import { ResultCondition } from '../pipelines/condition.js';
 import { RecordPanel } from './record.js';
 import { scanNamespace, scanPartition } from './scan.js';
 
@@ -103,7 +104,11 @@ function RecordList({ name, namespace, query, scan, selected, scans, onRefresh }
         return html`<a class="key" title=${key} href=${hrefWith({ key, version: '', older: '', explain: '' })}>${key}</a>`;
       },
     },
-    { title: 'Value', class: 'mono clip', cell: (row) => preview(row.value) },
+    {
+      title: 'Value',
+      class: 'mono clip',
+      cell: ({ value }) => html`<${ErrorMark} base64=${value} />${preview(value)}`,
+    },
   ];
 
   function empty() {
@@ -122,7 +127,8 @@ function RecordList({ name, namespace, query, scan, selected, scans, onRefresh }
     <button type="button" class="small" onClick=${refresh}>Refresh</button>`;
   return html`<${Card} title=${scan ? 'Scan' : 'All records'} note=${note} actions=${actions} flush>
     <${Loaded} query=${page}>
-      ${(/** @type {import('./scan.js').RecordPage} */ { rows, next }) => html`<div>
+      ${(/** @type {import('./scan.js').RecordPage} */ { rows, next, reads }) => html`<div>
+        ${namespace.servedAs && html`<${ResultCondition} reads=${reads} />`}
         <${Table} label="Records" columns=${columns} rows=${rows} empty=${empty()}
           selected=${(/** @type {Row} */ row) => showKey(row.key) === selected} />
         ${(cursor || next) && html`<${TokenPager} next=${next}>${plural(rows.length, 'record')}<//>`}

@@ -3,7 +3,8 @@ import { call, stream } from '../../lib/api.js';
 
 /**
  * @typedef {{key: byssus.kv.v1.Key, value: string}} Row
- * @typedef {{rows: Row[], next: string}} RecordPage `next` is empty on the last page
+ * @typedef {{rows: Row[], next: string, reads: (byssus.kv.v1.ReadContext | undefined)[]}} RecordPage `next` is empty on
+ *     the last page
  */
 
 const PAGE_SIZE = 25;
@@ -45,6 +46,8 @@ export async function scanNamespace(namespace, cursor, onProgress, signal) {
   const first = Number(number);
   /** @type {Row[]} */
   const rows = [];
+  /** @type {RecordPage['reads']} */
+  const reads = [];
   /** @param {number} shard */
   function read(shard) {
     const request = { namespace, shard, limit: `${PAGE_SIZE - rows.length}`, pageToken: shard === first ? token : '' };
@@ -56,30 +59,32 @@ export async function scanNamespace(namespace, cursor, onProgress, signal) {
   // One shard usually fills the page, so the first is read alone.
   for (let shard = first, batch = 1; shard < shardCount; batch = PARALLEL_SHARDS) {
     onProgress(shard, shardCount);
-    const reads = Array.from({ length: Math.min(batch, shardCount - shard) }, (_, i) => read(shard + i));
-    for (const early of await Promise.all(reads)) {
+    const pending = Array.from({ length: Math.min(batch, shardCount - shard) }, (_, i) => read(shard + i));
+    for (const early of await Promise.all(pending)) {
       // A token continues after the last record of its response, so a surplus cannot be cut off.
       const page = rows.length + early.rows.length > PAGE_SIZE ? await read(shard) : early;
       rows.push(...page.rows);
-      if (page.next) return { rows, next: `${shard}:${page.next}` };
+      reads.push(...page.reads);
+      if (page.next) return { rows, reads, next: `${shard}:${page.next}` };
       shard++;
-      if (rows.length === PAGE_SIZE) return { rows, next: shard < shardCount ? `${shard}:` : '' };
+      if (rows.length === PAGE_SIZE) return { rows, reads, next: shard < shardCount ? `${shard}:` : '' };
     }
   }
-  return { rows, next: '' };
+  return { rows, reads, next: '' };
 }
 
 /**
- * @template {{nextPageToken: string}} R
+ * @template {{nextPageToken: string, context?: byssus.kv.v1.ReadContext}} R
  * @param {AsyncIterable<R>} responses
  * @param {(response: R) => Row[]} rowsOf
  * @returns {Promise<RecordPage>}
  */
 async function collect(responses, rowsOf) {
   /** @type {RecordPage} */
-  const page = { rows: [], next: '' };
+  const page = { rows: [], reads: [], next: '' };
   for await (const response of responses) {
     page.rows.push(...rowsOf(response));
+    page.reads.push(response.context);
     page.next = response.nextPageToken;
   }
   return page;

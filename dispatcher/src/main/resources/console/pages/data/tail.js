@@ -137,7 +137,11 @@ function LiveChanges({ name, feed, prefix, note, command }) {
           ? html`<a class="key" title=${key} href=${href(['data', name], { key })}>${key}</a>`
           : html`<span class="key" title=${key}>${key}</span>`,
     },
-    { title: 'Value', class: 'mono clip', cell: (row) => row.value },
+    {
+      title: 'Value',
+      class: 'mono clip',
+      cell: (row) => html`${row.hasError && html`<${Badge} tone="bad">Error<//> `}${row.value}`,
+    },
   ];
   const state = !running
     ? html`<${Badge}>Stopped<//>`

@@ -26,8 +26,14 @@ import { duration, plural } from '../../lib/format.js';
  * @typedef {{asOfMs: number, ageMs: number, stale: boolean, heldBy: string}} Freshness
  */
 
-/** Results that are younger are shown as current. */
-const STALE_AFTER_MS = 15_000;
+/** Results that are younger are shown as current, unless they have a condition. */
+export const STALE_AFTER_MS = 15_000;
+
+/** These conditions follow from the state of a definition or of its inputs, which is shown instead of "Held". */
+const EXPLAINED_HOLDS = ['CODE_UNSPECIFIED', 'BEHIND', 'PAUSED', 'FROZEN'];
+
+/** The warnings that restate a setting or concern the report. Any other may mean wrong or incomplete results. */
+const ADVICE = /^(with 'publish: latest'|'windows' are aligned|the reports of \d+ replayers)/;
 
 /** How long replayers may take to report a new generation. */
 const START_TIMEOUT_MS = 30_000;
@@ -136,7 +142,8 @@ function figures(generation) {
 function freshnessOf({ freshness }) {
   if (!freshness) return undefined;
   const ageMs = Number(freshness.stalenessMs);
-  return { asOfMs: Number(freshness.asOfMs), ageMs, stale: ageMs > STALE_AFTER_MS, heldBy: freshness.heldBy };
+  const stale = ageMs > STALE_AFTER_MS || freshness.hold === 'PAUSED' || freshness.hold === 'FROZEN';
+  return { asOfMs: Number(freshness.asOfMs), ageMs, stale, heldBy: freshness.heldBy };
 }
 
 /**
@@ -183,6 +190,9 @@ function problemsOf(definition, generation) {
   }
   // Several replayers may report the same error.
   const problems = /** @type {Map<string, Problem>} */ (new Map());
+  const { hold = 'CODE_UNSPECIFIED', heldBy = '' } = generation.freshness ?? {};
+  if (!EXPLAINED_HOLDS.includes(hold))
+    problems.set('hold', problem(hold === 'REREADING' ? 'warn' : 'bad', 'Held', heldBy));
   for (const part of parts) {
     const table = part.role === 'CAPTURED_TABLE' ? part.part : undefined;
     const found = part.error
@@ -197,6 +207,18 @@ function problemsOf(definition, generation) {
   const lag = generation.problems.find(({ kind }) => kind === 'LAGGING');
   if (lag) problems.set('lag', problem('warn', 'Lagging', lag.detail));
   return [...problems.values()];
+}
+
+/**
+ * The warnings that may mean that the served results are wrong or incomplete. Those of capture concern the database's
+ * settings, unless it has skipped changes.
+ * @param {Generation} generation
+ */
+function doubtsOf(generation) {
+  if (generation.state !== 'SERVING') return [];
+  return partsOf(generation)
+    .flatMap((part) => (part.role === 'CAPTURE' ? part.skippedChanges : part.warnings))
+    .filter((warning) => !ADVICE.test(warning));
 }
 
 /**
@@ -223,7 +245,8 @@ export function assess(definitions) {
         const input = own.get(reference.generation);
         if (!input || definition.properties?.readsInputs === false) return [];
         const direct = input.problems
-          .filter(({ state }) => state !== 'Alert')
+          // A hold can concern other tables or columns, and each affected reader reports its own.
+          .filter(({ state }) => state !== 'Alert' && state !== 'Held')
           .filter(({ table }) => !table || readsTable(definition, reference.name, table));
         return [...causesOf(input.definition, input.generation), ...direct];
       });
@@ -241,9 +264,10 @@ export function assess(definitions) {
       .map((problem) => /** @type {Problem} */ ({ ...problem, tone: 'warn', state: 'Rebuild fails' }));
     const problems = [...current, ...rebuild];
     const causes = generation.state === 'REMOVING' ? [] : causesOf(definition, generation);
-    const reported = new Set([generation, newest].flatMap(partsOf).flatMap((part) => part.warnings));
+    const doubts = doubtsOf(generation);
+    const reported = new Set([...doubts, ...[generation, newest].flatMap(partsOf).flatMap((part) => part.warnings)]);
     const warnings = [...reported].filter((warning) => !problems.some(({ text }) => text === warning));
-    const summary = summarise(problems, causes, generation, newest);
+    const summary = summarise(problems, causes, doubts, generation, newest);
     const freshness = freshnessOf(generation);
     // A paused definition does not measure its lag.
     const measured = definition.pause
@@ -256,16 +280,18 @@ export function assess(definitions) {
 /**
  * @param {Problem[]} problems
  * @param {Problem[]} causes
+ * @param {string[]} doubts
  * @param {Generation} generation
  * @param {Generation} newest
  * @returns {{tone: Tone, state: string}}
  */
-function summarise(problems, causes, generation, newest) {
+function summarise(problems, causes, doubts, generation, newest) {
   const worst = problems.find(({ tone }) => tone === 'bad') ?? problems[0];
   if (worst) return { tone: worst.tone, state: worst.state };
   if (causes.length > 0) return { tone: 'warn', state: generation.state === 'SERVING' ? 'Stale' : 'Waiting' };
   if (newest.state === 'REMOVING') return { tone: 'neutral', state: 'Removing' };
   if (freshnessOf(generation)?.stale) return { tone: 'warn', state: 'Stale' };
+  if (doubts.length > 0) return { tone: 'warn', state: 'Warning' };
   if (newest.state === 'BUILDING') return { tone: 'info', state: newest === generation ? 'Building' : 'Rebuilding' };
   const reasons = partsOf(generation).map(({ reason }) => reason);
   if (reasons.includes('QUEUE_PAUSED')) return { tone: 'warn', state: 'Paused' };

@@ -1,6 +1,6 @@
 // All definitions, as a graph or a table, below the problems that make data stale.
 import { listDefinitions } from '../../lib/definitions.js';
-import { count, duration, plural, rate } from '../../lib/format.js';
+import { count, plural, rate } from '../../lib/format.js';
 import { html, useMemo } from '../../lib/preact.js';
 import { useQuery } from '../../lib/query.js';
 import { href, hrefWith, navigate, replaceParameters } from '../../lib/router.js';
@@ -8,9 +8,9 @@ import { Empty, Loaded } from '../../lib/states.js';
 import { Filter, Table } from '../../lib/table.js';
 import { Badge, Card, Page, Segmented } from '../../lib/ui.js';
 import { Graph } from './graph.js';
-import { assess, keyOf, lagText, partsOf } from './health.js';
+import { assess, keyOf, lagText } from './health.js';
 import { lineage, nodesOf } from './nodes.js';
-import { ProblemNotice } from './problems.js';
+import { explain, ProblemNotice, StateBadge } from './problems.js';
 
 /** @typedef {import('./health.js').Health} Health */
 
@@ -119,7 +119,7 @@ const COLUMNS = [
     cell: ({ definition: { kind, name } }) => html`<a href=${href(['pipelines', kind, name])}>${name}</a>`,
   },
   { title: 'Kind', cell: ({ definition }) => definition.kind },
-  { title: 'State', cell: ({ tone, state }) => html`<${Badge} tone=${tone}>${state}<//>` },
+  { title: 'State', cell: (health) => html`<${StateBadge} health=${health} />` },
   { title: 'Generation', class: 'number', cell: ({ generation }) => generation.number },
   { title: 'Rate', class: 'number', cell: (health) => (health.rate === undefined ? '–' : rate(health.rate)) },
   { title: 'Lag', class: 'number', cell: (health) => lagText(health) ?? '–' },
@@ -129,15 +129,3 @@ const COLUMNS = [
     cell: (health) => html`<span title=${explain(health)}>${explain(health)}</span>`,
   },
 ];
-
-/**
- * Why a definition needs attention, or else its first warning.
- * @param {Health} health
- */
-function explain({ problems: [problem], causes: [cause], freshness, generation, warnings: [warning] }) {
-  if (problem) return problem.text;
-  if (cause) return `${cause.definition.kind} ${cause.definition.name}: ${cause.text}`;
-  if (freshness?.stale) return freshness.heldBy || `The results are ${duration(freshness.ageMs)} old.`;
-  const queue = partsOf(generation).find(({ reason }) => reason === 'QUEUE_PAUSED' || reason === 'QUEUE_BLOCKED');
-  return queue ? `The queue does not land changes; see 'byssus mq status'. ${queue.progress}` : warning;
-}

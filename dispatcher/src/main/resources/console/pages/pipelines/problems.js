@@ -1,13 +1,8 @@
-import { listDefinitions } from '../../lib/definitions.js';
-import { plural } from '../../lib/format.js';
+import { duration, plural } from '../../lib/format.js';
 import { html } from '../../lib/preact.js';
-import { useQuery } from '../../lib/query.js';
 import { href } from '../../lib/router.js';
-import { Notice } from '../../lib/ui.js';
-import { assess } from './health.js';
-
-const MAX_NOTICES = 3;
-const REFRESH_MS = 10_000;
+import { Badge, Notice } from '../../lib/ui.js';
+import { partsOf } from './health.js';
 
 /** @param {{kind: string, name: string}} props */
 export function DefinitionLink({ kind, name }) {
@@ -26,23 +21,19 @@ export function ProblemNotice({ problem: { definition, generation, tone, state, 
   return html`<${Notice} tone=${tone} title=${title}><span class="problem-text">${text}</span><//>`;
 }
 
+/** @param {{health: import('./health.js').Health}} props */
+export function StateBadge({ health }) {
+  return html`<${Badge} tone=${health.tone} title=${explain(health)}>${health.state}<//>`;
+}
+
 /**
- * Explains why the results of some definitions may be stale or missing; empty if they are current.
- * @param {{select: (definition: import('./health.js').Definition) => boolean}} props
+ * Why a definition needs attention, or else its first warning.
+ * @param {import('./health.js').Health} health
  */
-export function StaleNotices({ select }) {
-  const all = useQuery(async (signal) => assess(await listDefinitions({ withStatus: true }, signal)), [], REFRESH_MS);
-  const selected = (all.data ?? []).filter(({ definition }) => select(definition));
-  const problems = [...new Set(selected.flatMap(({ causes, problems }) => [...causes, ...problems]))];
-  const building = selected.filter(({ generation }) => generation.state === 'BUILDING');
-  return html`${problems
-    .filter(({ generation }) => generation.state === 'SERVING')
-    .slice(0, MAX_NOTICES)
-    .map((problem) => html`<${ProblemNotice} problem=${problem} lead="May be stale because of " />`)}
-    ${building
-      .slice(0, MAX_NOTICES)
-      .map(
-        ({ definition }) =>
-          html`<${Notice} tone="info"><${DefinitionLink} ...${definition} /> is still building, so its results are not shown.<//>`,
-      )}`;
+export function explain({ problems: [problem], causes: [cause], freshness, generation, warnings: [warning] }) {
+  if (problem) return problem.text;
+  if (cause) return `${cause.definition.kind} ${cause.definition.name}: ${cause.text}`;
+  if (freshness?.stale) return freshness.heldBy || `The results are ${duration(freshness.ageMs)} old.`;
+  const queue = partsOf(generation).find(({ reason }) => reason === 'QUEUE_PAUSED' || reason === 'QUEUE_BLOCKED');
+  return queue ? `The queue does not land changes; see 'byssus mq status'. ${queue.progress}` : warning;
 }

@@ -7,6 +7,7 @@ import { href, replaceParameters } from '../../lib/router.js';
 import { Empty, Loaded } from '../../lib/states.js';
 import { Table, TokenPager } from '../../lib/table.js';
 import { Card, Time } from '../../lib/ui.js';
+import { ResultCondition } from '../pipelines/condition.js';
 
 /** @typedef {import('./index.js').Source} Source */
 
@@ -51,6 +52,7 @@ function Members({ segments, segment, pageToken }) {
   return html`<${Card} title="Members of a segment" actions=${choice} flush>
     <${Loaded} query=${page}>
       ${(/** @type {byssus.signals.v1.ListMembersResponse} */ { members, nextPageToken }) => html`<div>
+        <${ResultCondition} reads=${[page.data]} />
         <${Table} label="Members" columns=${MEMBER_COLUMNS} rows=${members} empty=${empty}
           rowKey=${(/** @type {byssus.signals.v1.Member} */ { user }) => user} />
         ${

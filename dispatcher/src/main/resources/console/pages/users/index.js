@@ -5,8 +5,8 @@ import { useQuery } from '../../lib/query.js';
 import { href, navigate } from '../../lib/router.js';
 import { may } from '../../lib/session.js';
 import { Empty, Loaded } from '../../lib/states.js';
-import { Card, Page } from '../../lib/ui.js';
-import { StaleNotices } from '../pipelines/problems.js';
+import { Card, Notice, Page } from '../../lib/ui.js';
+import { DefinitionLink } from '../pipelines/problems.js';
 import { Directory } from './directory.js';
 import { UserTimeline } from './user.js';
 import { AggregateValues } from './values.js';
@@ -18,6 +18,7 @@ import { AggregateValues } from './values.js';
 
 const KINDS = ['Aggregate', 'Segment', 'Session', 'Signal'];
 const REFRESH_MS = 5000;
+const MAX_NOTICES = 3;
 
 /** @param {import('../../lib/router.js').Route} route */
 export default function Users({ path: [user], query }) {
@@ -33,10 +34,16 @@ export default function Users({ path: [user], query }) {
   </form>`;
 
   return html`<${Page} title=${user ?? 'Users'} crumbs=${user ? [['Users', href(['users'])]] : []} actions=${search}>
-    <${StaleNotices} select=${(/** @type {Source} */ { kind }) => KINDS.includes(kind)} />
+    ${sources.data?.building
+      .slice(0, MAX_NOTICES)
+      .map(
+        (source) =>
+          html`<${Notice}><${DefinitionLink} ...${source} /> is still building, so its results are not shown.<//>`,
+      )}
     <${Loaded} query=${sources}>
-      ${(/** @type {Source[]} */ all) => {
-        if (all.length > 0) return html`<${user ? User : Directory} user=${user} sources=${all} query=${query} />`;
+      ${(/** @type {{serving: Source[]}} */ { serving }) => {
+        if (serving.length > 0)
+          return html`<${user ? User : Directory} user=${user} sources=${serving} query=${query} />`;
         return html`<${Card}><${Empty} title="No signal, segment or session to read" command="byssus apply -f FILE">
           Definitions of the kinds Signal, Segment, Session and Aggregate compute per-user results from events.
           A new definition appears here when it is serving; the Pipelines page shows its progress.
@@ -56,13 +63,15 @@ function User({ user, sources, query }) {
 
 /**
  * @param {AbortSignal} signal
- * @returns {Promise<Source[]>}
+ * @returns {Promise<{serving: Source[], building: Source[]}>}
  */
 async function listSources(signal) {
-  return (await listDefinitions({}, signal))
-    .filter(({ kind, name }) => KINDS.includes(kind) && may('READ', `namespace/${name}`))
-    .filter(({ name, generations }) =>
-      generations.some(({ state, namespaces }) => state === 'SERVING' && Object.hasOwn(namespaces, name)),
-    )
-    .map(({ kind, name }) => ({ kind, name }));
+  const all = (await listDefinitions({}, signal)).filter(
+    ({ kind, name }) => KINDS.includes(kind) && may('READ', `namespace/${name}`),
+  );
+  const serving = all.filter(({ name, generations }) =>
+    generations.some(({ state, namespaces }) => state === 'SERVING' && Object.hasOwn(namespaces, name)),
+  );
+  const building = all.filter((each) => !serving.includes(each) && each.generations[0]?.state === 'BUILDING');
+  return { serving, building };
 }

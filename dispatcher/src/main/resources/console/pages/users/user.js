@@ -1,12 +1,14 @@
 // One user's signals, sessions and segment memberships: a timeline, a list, and the selected result.
+
 import { count, dateTime, duration } from '../../lib/format.js';
 import { html } from '../../lib/preact.js';
 import { useQuery } from '../../lib/query.js';
 import { hrefWith, replaceParameters } from '../../lib/router.js';
 import { Empty, Loaded } from '../../lib/states.js';
 import { Filter, Table } from '../../lib/table.js';
-import { Badge, Card, Facts, Segmented } from '../../lib/ui.js';
-import { Value } from '../../lib/value.js';
+import { Badge, Card, Facts, Notice, Segmented } from '../../lib/ui.js';
+import { ErrorMark, Value } from '../../lib/value.js';
+import { ResultCondition } from '../pipelines/condition.js';
 import { MAX_RESULTS, readResults } from './results.js';
 import { Timeline } from './timeline.js';
 
@@ -41,7 +43,9 @@ export function UserTimeline({ user, sources: all, query }) {
     [user, span, before, sources.map(({ name }) => name).join()],
     REFRESH_MS,
   );
-  const { entries = [], now = 0 } = results.data ?? {};
+  const { entries = [], now = 0, cut } = results.data ?? {};
+  // The timeline also draws the results that overlap `cut`, but they are listed on the page of their start.
+  const listed = entries.filter(({ start }) => cut === undefined || start >= cut);
   const selected = entries.find(({ key }) => key === query.get('result'));
   const segments = entries.filter(({ kind, start, end = 0 }) => kind === 'Segment' && start <= now && now < end);
 
@@ -56,9 +60,10 @@ export function UserTimeline({ user, sources: all, query }) {
 
   return html`<${Card} title="Timeline" note=${note} actions=${actions} flush>
       <${Loaded} query=${results}>
-        ${(/** @type {NonNullable<typeof results.data>} */ { from, cut }) => {
+        ${(/** @type {NonNullable<typeof results.data>} */ { from, reads, crowded }) => {
+          const condition = html`<${ResultCondition} reads=${reads} />`;
           if (entries.length === 0) {
-            return html`<${Empty} title=${narrowed ? 'No results match the filter and period' : 'No results for this user'}
+            return html`${condition}<${Empty} title=${narrowed ? 'No results match the filter and period' : 'No results for this user'}
               command="byssus signals send TOPIC FILE">Results appear a few seconds after the user's events.<//>`;
           }
           // An open session or membership ends in the future, which the axis omits.
@@ -67,22 +72,26 @@ export function UserTimeline({ user, sources: all, query }) {
             span ? now : -Infinity,
           );
           const first = Math.min(cut ?? from ?? entries.at(-1)?.start ?? last, last - MIN_SPAN_MS);
-          // `before` is exclusive, and more results may have the time `cut`.
-          const earlier = cut !== undefined && hrefWith({ before: cut + 1 === before ? cut : cut + 1, page: '' });
+          const earlier = cut !== undefined && hrefWith({ before: cut, page: '' });
           return html`<div>
+            ${condition}
+            ${crowded.map(
+              (name) =>
+                html`<${Notice} tone="warn">Some results of ${name} are not shown, because too many have the same time.<//>`,
+            )}
             <${Timeline} sources=${sources} entries=${entries} from=${first} to=${last} selected=${selected}
               onSelect=${(/** @type {Entry} */ { key }) => replaceParameters({ result: key })} />
             ${
               earlier &&
               html`<div class="pager"><span class="muted">
-                The timeline starts at ${dateTime(cut ?? 0)}, because it holds at most ${MAX_RESULTS} results of each definition.
+                The timeline starts at ${dateTime(cut ?? 0)}, because it holds about ${MAX_RESULTS} results of each definition.
               </span><a href=${earlier}>Earlier</a></div>`
             }
           </div>`;
         }}
       <//>
     <//>
-    ${entries[0] && html`<${Entries} entries=${entries} selected=${selected ?? entries[0]} />`}`;
+    ${listed[0] && html`<${Entries} entries=${listed} selected=${selected ?? listed[0]} />`}`;
 }
 
 /** @param {{entries: Entry[], selected: Entry}} props */
@@ -120,6 +129,7 @@ const COLUMNS = [
   {
     title: 'Value',
     class: 'clip mono',
-    cell: ({ value }) => (value.length > PREVIEW_CHARACTERS ? `${value.slice(0, PREVIEW_CHARACTERS)}…` : value),
+    cell: ({ value }) =>
+      html`<${ErrorMark} text=${value} />${value.slice(0, PREVIEW_CHARACTERS)}${value.length > PREVIEW_CHARACTERS && '…'}`,
   },
 ];

@@ -1,11 +1,11 @@
 // The current values of each aggregate for one user or group key.
 import { call } from '../../lib/api.js';
-import { duration } from '../../lib/format.js';
 import { html } from '../../lib/preact.js';
 import { useQuery } from '../../lib/query.js';
 import { Loaded } from '../../lib/states.js';
 import { Badge, Card } from '../../lib/ui.js';
 import { Value } from '../../lib/value.js';
+import { ResultCondition } from '../pipelines/condition.js';
 
 const REFRESH_MS = 3000;
 const STALE = 'The key has more than 10,000 events, so these are the values that a replayer last computed';
@@ -22,12 +22,13 @@ function Values({ user, name }) {
     [name, user],
     REFRESH_MS,
   );
-  const ageMs = read.data?.resultAgeMs;
-  const kind = ageMs === undefined ? 'Aggregate' : `Aggregate, at most ${duration(ageMs)} old`;
-  const note = read.data?.results[0]?.stale ? html`<${Badge} tone="warn" title=${STALE}>Stale<//>` : kind;
+  const note = read.data?.results[0]?.stale ? html`<${Badge} tone="warn" title=${STALE}>Stale<//>` : 'Aggregate';
   return html`<${Card} title=${name} note=${note}>
     <${Loaded} query=${read}>
-      ${(/** @type {byssus.signals.v1.GetValuesResponse} */ { results }) => html`<${Value} text=${results[0]?.values} />`}
+      ${(
+        /** @type {byssus.signals.v1.GetValuesResponse} */ { results },
+      ) => html`<${ResultCondition} reads=${[read.data]} />
+        <${Value} text=${results[0]?.values} />`}
     <//>
   <//>`;
 }

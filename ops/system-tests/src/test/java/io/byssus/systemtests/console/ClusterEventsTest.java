@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
+import org.openqa.selenium.Keys;
 
 /** The Cluster and Data areas follow kills, moves, backups, load and views without a reload. */
 @Tag("slow")
@@ -254,7 +255,16 @@ final class ClusterEventsTest {
     BROWSER.type("Parameters", "{\"shown\": true}");
     BROWSER.click("Find");
     BROWSER.awaitText("tr", "17", HTML);
+    BROWSER.awaitText("header", "for 2 values", "\"9007199254740993\"");
+    BROWSER.awaitText(".condition", "Read at");
     BROWSER.screenshot("data-find");
+    for (String list : List.of("['NL','BE']", "[NL, BE]", "[\"NL\",]")) {
+      BROWSER.type("Value", "NL, BE", Keys.ENTER);
+      BROWSER.awaitText(".card", "for 1 value: \"NL, BE\"", "No documents match");
+      BROWSER.type("Value", list, Keys.ENTER);
+      BROWSER.awaitText(".notice.bad", "not a JSON list");
+      BROWSER.awaitNoText("main", "No documents match");
+    }
 
     BROWSER.click("Live changes");
     BROWSER.awaitText(".badge", "Live");

@@ -50,6 +50,13 @@ final class UserPagesTest {
         values: [{name: ids, compute: sum, of: event.id}]
         partitions: 1
       """;
+  private static final String WINDOWS =
+      """
+      apiVersion: byssus/v1
+      kind: Session
+      metadata: {name: shifts}
+      spec: {topic: shifts, id: event.id, windows: {size: 3h, step: 1h}, publish: latest, partitions: 1}
+      """;
   private static final String CHAIN =
       """
       apiVersion: byssus/v1
@@ -96,7 +103,9 @@ final class UserPagesTest {
           .send(
               "visits",
               IntStream.rangeClosed(1, 250)
-                  .mapToObj(i -> event("user-2", i, Duration.ofSeconds(1000 - i), "" + i))
+                  // Ten events share each time, so that a page ends among equal times.
+                  .mapToObj(
+                      i -> event("user-2", i, Duration.ofSeconds(1000 - (i + 5) / 10), "" + i))
                   .toList());
     }
   }
@@ -173,12 +182,63 @@ final class UserPagesTest {
   void aLongHistoryIsReadInPartsAndAnUnknownUserHasNone() {
     BROWSER.open(users + "/user-2?filter=pages");
     BROWSER.awaitText(RESULTS + ":first-child", "{\"value\":250}");
-    BROWSER.awaitText("header", "200, newest first");
+    BROWSER.awaitText("header", "206, newest first");
     BROWSER.click("Earlier");
-    BROWSER.awaitText(RESULTS + ":first-child", "{\"value\":51}");
-    BROWSER.awaitText("header", "51, newest first");
+    BROWSER.awaitText(RESULTS + ":first-child", "{\"value\":44}");
+    BROWSER.awaitText("header", "44, newest first");
+
+    // The session and the membership overlap both pages, and are listed once.
+    BROWSER.open(users + "/user-2");
+    BROWSER.awaitText("header", "206, newest first");
+    BROWSER.awaitText(".badge", "Member of active");
+    BROWSER.click("Earlier");
+    BROWSER.awaitText("header", "46, newest first");
 
     BROWSER.type("User", "user-3", Keys.ENTER);
     BROWSER.awaitText(".empty", "No results for this user", "byssus signals send");
+  }
+
+  @Test
+  void everyWindowIsListedAndOnlyAWarningAboutResultsIsAProblem() {
+    try (ByssusClient client = cluster.client().build()) {
+      client.definitions().apply(WINDOWS);
+      client
+          .signals()
+          .send(
+              "shifts",
+              List.of(
+                  event("user-5", 1, Duration.ofHours(1), "1"),
+                  event("user-5", 2, Duration.ZERO, "2")));
+      BROWSER.open(users + "/user-5");
+      BROWSER.awaitCount(RESULTS, 4);
+
+      BROWSER.open(users.replace("users", "pipelines"));
+      BROWSER.awaitText(".node", "shifts", "Serving", "1 warning");
+      client.signals().send("shifts", List.of("{\"id\":3}"));
+      BROWSER.click("Problems");
+      BROWSER.awaitText(".node", "shifts", "Warning");
+      BROWSER.open(users.replace("users", "cluster"));
+      BROWSER.awaitText("[aria-label=Pipelines] tr", "shifts", "Warning", "could not be read");
+    }
+  }
+
+  @Test
+  void membersAndTimelinesShowTheConditionOfTheirReads() {
+    BROWSER.open(users);
+    BROWSER.awaitText(".card", USER, "at most");
+    try (ByssusClient client = cluster.client().build()) {
+      client.definitions().pause("Segment", "active");
+      try {
+        BROWSER.awaitText(".condition", "Paused", "active");
+        BROWSER.click(USER);
+        BROWSER.awaitText(".card:has(.timeline) .condition", "Paused", "active", "at most");
+        BROWSER.screenshot("user-paused");
+        BROWSER.type("User", "user-3", Keys.ENTER);
+        BROWSER.awaitText(".card", "Paused", "No results for this user");
+      } finally {
+        client.definitions().resume("Segment", "active");
+      }
+    }
+    BROWSER.awaitCount(".condition .notice", 0);
   }
 }
