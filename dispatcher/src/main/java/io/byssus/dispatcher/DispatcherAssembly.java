@@ -278,8 +278,11 @@ final class DispatcherAssembly implements NodeRuntime.Assembly {
     DefinitionService definitions = new DefinitionService(leader, context);
     PartUploads uploads = new PartUploads(map::current, quotas, channels::forScans, timer);
     List<BindableService> blocking = new ArrayList<>();
-    families.forEach(family -> blocking.addAll(family.dispatcherServices(context)));
-    blocking.replaceAll(ClientHeaders::aroundEvents);
+    for (Family family : families) {
+      family
+          .dispatcherServices(context)
+          .forEach(one -> blocking.add(ClientHeaders.around(one, family)));
+    }
     blocking.addAll(
         List.of(
             admin,

@@ -30,6 +30,7 @@ import io.byssus.proto.kv.v1.ReadContext;
 import io.byssus.proto.signals.v1.SendEventsRequest;
 import io.grpc.MethodDescriptor;
 import java.security.SecureRandom;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -368,7 +369,7 @@ public final class ByssusClient implements AutoCloseable {
   void send(SendEventsRequest events) {
     requireOpen();
     long deadline = calls.now() + Durations.nanos(defaults.writeDeadline());
-    EventsCall.run(calls, events, defaults.requestId(), deadline);
+    EventsCall.run(calls, Clock.systemUTC(), events, defaults.requestId(), deadline);
   }
 
   /** Returns an administrative change that must end within the deadline. */

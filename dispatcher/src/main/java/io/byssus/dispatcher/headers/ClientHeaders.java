@@ -3,6 +3,7 @@ package io.byssus.dispatcher.headers;
 import com.google.common.base.Splitter;
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.definitions.family.DispatcherContext;
+import io.byssus.definitions.family.Family;
 import io.byssus.dispatcher.writes.IdempotencyKey;
 import io.byssus.model.ByssusException;
 import io.byssus.model.CallHeaders;
@@ -10,7 +11,6 @@ import io.byssus.model.ErrorCode;
 import io.byssus.model.Formats;
 import io.byssus.proto.kv.v1.KvServiceGrpc;
 import io.byssus.proto.kv.v1.WriteResponse;
-import io.byssus.proto.signals.v1.SignalServiceGrpc;
 import io.grpc.BindableService;
 import io.grpc.Context;
 import io.grpc.Contexts;
@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 
 /**
  * Applies and confirms the session tokens and idempotency keys of the key-value service's calls,
- * and the idempotency keys of events.
+ * and the idempotency keys of the families' calls.
  */
 public final class ClientHeaders implements ServerInterceptor {
   private static final Set<String> WRITES =
@@ -42,8 +42,6 @@ public final class ClientHeaders implements ServerInterceptor {
           .map(MethodDescriptor::getFullMethodName)
           .collect(Collectors.toUnmodifiableSet());
 
-  private static final String SEND_EVENTS =
-      SignalServiceGrpc.getSendEventsMethod().getFullMethodName();
   private static final Splitter TOKENS = Splitter.on(',').trimResults().omitEmptyStrings();
 
   private final Supplier<ClusterImage> map;
@@ -57,15 +55,29 @@ public final class ClientHeaders implements ServerInterceptor {
     return () -> ServerInterceptors.intercept(kv, new ClientHeaders(map));
   }
 
-  /** Returns a family's service, with support for idempotency keys if it accepts events. */
-  public static BindableService aroundEvents(BindableService service) {
-    return () -> ServerInterceptors.intercept(service, ClientHeaders::interceptEvents);
+  /** Returns a family's service with support for the idempotency keys of its keyed methods. */
+  public static BindableService around(BindableService service, Family family) {
+    Set<String> keyed =
+        family.keyedMethods().stream()
+            .map(MethodDescriptor::getFullMethodName)
+            .collect(Collectors.toUnmodifiableSet());
+    var keys =
+        new ServerInterceptor() {
+          @Override
+          public <Q, R> ServerCall.Listener<Q> interceptCall(
+              ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+            return keyed.contains(call.getMethodDescriptor().getFullMethodName())
+                ? passKey(call, headers, next)
+                : next.startCall(call, headers);
+          }
+        };
+    return () -> ServerInterceptors.intercept(service, keys);
   }
 
-  private static <Q, R> ServerCall.Listener<Q> interceptEvents(
+  private static <Q, R> ServerCall.Listener<Q> passKey(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
     String key = headers.get(CallHeaders.IDEMPOTENCY_KEY);
-    if (key == null || !call.getMethodDescriptor().getFullMethodName().equals(SEND_EVENTS)) {
+    if (key == null) {
       return next.startCall(call, headers);
     }
     IdempotencyKey.check(key);
@@ -77,7 +89,7 @@ public final class ClientHeaders implements ServerInterceptor {
             super.sendHeaders(response);
           }
         };
-    Context context = Context.current().withValue(DispatcherContext.EVENTS_KEY, key);
+    Context context = Context.current().withValue(DispatcherContext.IDEMPOTENCY_KEY, key);
     return Contexts.interceptCall(context, confirming, headers, next);
   }
 

@@ -72,6 +72,11 @@ public final class SignalsFamily implements TableFamily {
   }
 
   @Override
+  public List<MethodDescriptor<?, ?>> keyedMethods() {
+    return List.of(SignalServiceGrpc.getSendEventsMethod());
+  }
+
+  @Override
   public Set<String> eventTopics(DispatcherContext context) {
     return new EventTopics(context.controlPlane()).find();
   }

@@ -63,7 +63,7 @@ final class ClientRoundsTest {
         cluster -> {
           ExecutorService threads = Executors.newCachedThreadPool();
           try (ByssusClient client = cluster.client().build()) {
-            OtherClientsTest.capture(client, "rounds", "");
+            ClientSteps.capture(client, "rounds", "");
             Path killing = Files.createFile(folder.resolve("killing"));
             List<Future<String>> clients = start(cluster.processes(), rounds, threads);
             for (int kill = 0; kill < kills; kill++) {

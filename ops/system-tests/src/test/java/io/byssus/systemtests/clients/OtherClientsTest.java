@@ -1,5 +1,8 @@
 package io.byssus.systemtests.clients;
 
+import static io.byssus.systemtests.clients.ClientSteps.TIMEOUT;
+import static io.byssus.systemtests.clients.ClientSteps.header;
+import static io.byssus.systemtests.clients.ClientSteps.request;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -14,14 +17,11 @@ import io.byssus.client.admin.NamespaceSettings;
 import io.byssus.cluster.NodeRole;
 import io.byssus.systemtests.TestCluster;
 import io.byssus.systemtests.console.Browser;
-import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.Iterator;
@@ -47,7 +47,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(300)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class OtherClientsTest {
-  private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final String RESULT_AGE = "x-byssus-result-age-ms";
   private static final String RESULT_CONDITION = "x-byssus-result-condition";
   private static final String NOTES = "/v1/namespaces/notes/records";
@@ -101,39 +100,12 @@ final class OtherClientsTest {
     client
         .admin()
         .createNamespace(NamespaceSettings.of("versioned").withConflictRule(ConflictRule.VERSION));
-    capture(client, "people", DEFINITIONS, "taps", "idle");
+    ClientSteps.capture(client, "people", DEFINITIONS, "taps", "idle");
     client.definitions().pause("View", "stopped");
     client.definitions().pause("Signal", "stopped-taps");
     client.definitions().pause("Aggregate", "stopped-counts");
     nginx = Nginx.start(folder, cluster.processes().httpUrl("dispatcher-1"));
     idle = events("/v1/changes/Signal/idle?start=latest");
-  }
-
-  /** Creates a namespace, its change source and further definitions, and waits until they serve. */
-  static void capture(ByssusClient admin, String name, String more, String... topics) {
-    admin
-        .admin()
-        .createNamespace(NamespaceSettings.of(name).withChangeRetention(Duration.ofHours(1)));
-    admin
-        .definitions()
-        .apply(
-            "{apiVersion: byssus/v1, kind: ChangeSource, metadata: {name: %s}, spec: {namespace: %1$s, partitions: 1}}\n"
-                    .formatted(name)
-                + more);
-    // A signal serves only once its topic exists.
-    for (String topic : topics) {
-      admin
-          .signals()
-          .send(
-              topic,
-              List.of(
-                  "{\"user\": \"first\", \"id\": 0, \"time\": %s}"
-                      .formatted(Instant.now().toEpochMilli())));
-    }
-    Awaitility.await("the definitions serve")
-        .atMost(TIMEOUT)
-        .until(
-            () -> admin.definitions().list().stream().allMatch(each -> each.serving().isPresent()));
   }
 
   @Test
@@ -424,14 +396,5 @@ final class OtherClientsTest {
             BodyHandlers.ofString());
     assertEquals(status, response.statusCode(), () -> line + ": " + response.body());
     return response;
-  }
-
-  private static HttpRequest.Builder request(String url, String... headers) {
-    var request = HttpRequest.newBuilder(URI.create(url)).timeout(TIMEOUT);
-    return headers.length == 0 ? request : request.headers(headers);
-  }
-
-  private static String header(HttpResponse<?> response, String name) {
-    return response.headers().firstValue(name).orElse("");
   }
 }

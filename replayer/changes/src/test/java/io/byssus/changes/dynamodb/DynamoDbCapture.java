@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.byssus.changes.source.Capture;
+import io.byssus.changes.source.OptionalColumns;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.dynamodb.DynamoDbOrigin;
@@ -69,7 +70,7 @@ public final class DynamoDbCapture implements AutoCloseable {
 
   /** A source that masks each attribute {@code secret} and leaves out {@code photo}. */
   public static ChangeSourceSpec spec(DynamoDbServer server, String... tables) {
-    return Capture.withOptionalColumns(
+    return OptionalColumns.of(
         new ChangeSourceSpec(
             new DynamoDbOrigin(
                 DynamoDbServer.REGION,

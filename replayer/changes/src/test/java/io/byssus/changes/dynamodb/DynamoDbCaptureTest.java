@@ -10,7 +10,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.dynamodb.DynamoDbOrigin;
-import io.byssus.tables.origin.Origin;
 import io.byssus.testkit.Seed;
 import io.byssus.testkit.dynamodb.DynamoDbServer;
 import io.byssus.testkit.dynamodb.FakeDynamoDb;
@@ -362,29 +361,6 @@ class DynamoDbCaptureTest {
     assertFailure("check the region and the names");
     server.createTable("items", "secret:S");
     assertFailure("dynamodb.items.secret is part of the primary key");
-  }
-
-  @Test
-  void aMaskMustMatchAnAttributeOnlyWhenAGenerationStarts() throws Exception {
-    Origin origin = DynamoDbCapture.spec(server).origin();
-    put(1, "a");
-    server.put("items", "{\"id\":{\"N\":\"2\"},\"token\":{\"S\":\"hidden\"}}");
-    List<String> tables = List.of("dynamodb.items");
-    for (String entry : List.of("dynamodb.itmes.token", "dynamodb.items.tokne")) {
-      source.close();
-      source =
-          new DynamoDbCapture(new ChangeSourceSpec(origin, tables, List.of(), List.of(entry), 2));
-      assertFailure("'maskColumns' has " + entry + ", which matched no attribute");
-    }
-    source.close();
-    List<String> masked = List.of("dynamodb.items.TOKEN");
-    source = new DynamoDbCapture(new ChangeSourceSpec(origin, tables, List.of(), masked, 2));
-    source.until(() -> source.snapshots("items") == 1);
-    assertTrue(source.mirror("items").toString().contains("\"token\":\"***\""));
-
-    source.capture.stopTask();
-    put(2, "b");
-    awaitValues("a", "b");
   }
 
   private String assertFailure(String expected) {

@@ -5,12 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.byssus.changes.source.Capture;
+import io.byssus.changes.source.OptionalColumns;
 import io.byssus.changes.source.SentProbe;
 import io.byssus.clustermap.Threads;
 import io.byssus.databases.PostgresProcess;
 import io.byssus.ports.FreePorts;
-import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.postgres.PostgresOrigin;
 import io.byssus.testkit.Program;
 import java.io.IOException;
@@ -73,10 +72,7 @@ class PostgresPublicationTest {
             "password",
             Optional.empty(),
             Optional.of(publication));
-    return new Mirrors(
-        Capture.withOptionalColumns(
-            new ChangeSourceSpec(
-                origin, List.of(schema + ".*"), List.of("*.*.secret"), List.of(), 2)));
+    return new Mirrors(OptionalColumns.leaveOut(origin, "*.*.secret", schema + ".*"));
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.changes.source.Capture;
 import io.byssus.changes.source.MigrationCheck;
+import io.byssus.changes.source.OptionalColumns;
 import io.byssus.changes.source.SentProbe;
 import io.byssus.clustermap.Threads;
 import io.byssus.databases.PostgresProcess;
@@ -390,13 +391,8 @@ class PostgresSchemaTest {
   private static Mirrors withoutPhotos(String tables) throws Exception {
     String schema = tables.substring(0, tables.indexOf('.'));
     var spec =
-        Capture.withOptionalColumns(
-            new ChangeSourceSpec(
-                Mirrors.origin(server.port()),
-                List.of(tables, schema + ".marker*"),
-                List.of("*.*.photo"),
-                List.of(),
-                2));
+        OptionalColumns.leaveOut(
+            Mirrors.origin(server.port()), "*.*.photo", tables, schema + ".marker*");
     var mirrors = new Mirrors(spec).awaitReady();
     awaitObservation(mirrors, schema);
     return mirrors;

@@ -128,19 +128,6 @@ public final class Capture implements AutoCloseable {
         3);
   }
 
-  /** The same spec, in which no hidden column needs to exist. */
-  public static ChangeSourceSpec withOptionalColumns(ChangeSourceSpec spec) {
-    return new ChangeSourceSpec(
-        spec.origin(),
-        spec.tables(),
-        spec.excluded(),
-        spec.leftOut(),
-        spec.masked(),
-        spec.partitions(),
-        spec.snapshotRowsPerSecond(),
-        Stream.concat(spec.leftOut().stream(), spec.masked().stream()).toList());
-  }
-
   /** The reader with which a verification reads the tables of a spec. */
   public static TableRows rows(ChangeSourceSpec spec) {
     var kafka = new KafkaClients(Servers.kafka().bootstrapServers());

@@ -168,7 +168,7 @@ class DatabaseCheckTest {
     // The result of a check that could not read the table's definition.
     check.columns().clear();
     assertTrue(server.unmatchedEntries(check).get(0).contains("columns of busy.t cannot be read"));
-    Database marked = ChangeSourceConfig.database(config(Capture.withOptionalColumns(spec)));
+    Database marked = ChangeSourceConfig.database(config(OptionalColumns.of(spec)));
     assertEquals(List.of(), marked.unmatchedEntries(marked.check()));
   }
 

@@ -57,7 +57,7 @@ final class Scenario implements AutoCloseable {
     capture =
         Capture.of(
             name.replace('_', '-'),
-            Capture.withOptionalColumns(
+            OptionalColumns.of(
                 new ChangeSourceSpec(
                     all.origin(), all.tables(), patterns, List.of(), all.partitions())));
     do {

@@ -29,8 +29,11 @@ public record DispatcherContext(
     MeterRegistry metrics,
     NodeRuntime node,
     Map<Class<?>, AutoCloseable> streamHosts) {
-  /** The validated idempotency key of the current call to {@code SendEvents}; null without one. */
-  public static final Context.Key<String> EVENTS_KEY = Context.key("events-idempotency-key");
+  /**
+   * The validated idempotency key of the current call to one of the {@link Family#keyedMethods};
+   * null without one.
+   */
+  public static final Context.Key<String> IDEMPOTENCY_KEY = Context.key("family-idempotency-key");
 
   /**
    * Returns the dispatcher's only instance of a type that hosts server streams, creating it on

@@ -35,6 +35,14 @@ public interface Family {
   }
 
   /**
+   * The methods of its dispatcher services that honour the header {@code idempotency-key}, which
+   * they read from {@link DispatcherContext#IDEMPOTENCY_KEY}.
+   */
+  default List<MethodDescriptor<?, ?>> keyedMethods() {
+    return List.of();
+  }
+
+  /**
    * The Kafka topics with names chosen by users that the family creates if they are missing. A
    * dispatcher calls this to have their replication checked.
    */

@@ -181,7 +181,7 @@ public final class SignalService implements BindableService, AutoCloseable {
       events.add(event);
     }
     fields.finish();
-    Optional<String> key = Optional.ofNullable(DispatcherContext.EVENTS_KEY.get());
+    Optional<String> key = Optional.ofNullable(DispatcherContext.IDEMPOTENCY_KEY.get());
     if (key.isPresent()) {
       keys.require(request.getTopic(), map.get().format());
     }

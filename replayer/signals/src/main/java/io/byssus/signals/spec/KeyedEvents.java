@@ -12,6 +12,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
+import org.apache.kafka.streams.processor.api.RecordMetadata;
 
 /**
  * Events that are sent with an idempotency key. Each attempt stores them again, with the same ids
@@ -40,11 +41,13 @@ public final class KeyedEvents {
         .toList();
   }
 
-  /** The id in a record's headers. */
-  public static Optional<String> id(Headers headers) {
+  /** The id in a record's headers, or otherwise its partition and offset. */
+  public static String defaultId(Headers headers, Optional<RecordMetadata> place) {
     return Optional.ofNullable(headers.lastHeader(HEADER))
         .map(Header::value)
-        .map(id -> new String(id, UTF_8));
+        .map(id -> new String(id, UTF_8))
+        .or(() -> place.map(at -> at.partition() + "-" + at.offset()))
+        .orElse("");
   }
 
   /** Whether a definition identifies a topic's events by their Kafka timestamp or position. */

@@ -255,9 +255,7 @@ final class EventReader {
       Record<byte[], byte[]> record, Optional<RecordMetadata> place, boolean fromFile) {
     return fromFile
         ? new String(record.key(), StandardCharsets.UTF_8)
-        : KeyedEvents.id(record.headers())
-            .or(() -> place.map(at -> at.partition() + "-" + at.offset()))
-            .orElse("");
+        : KeyedEvents.defaultId(record.headers(), place);
   }
 
   private static List<Map<String, Object>> apply(EventFunction function, Map<String, Object> event)

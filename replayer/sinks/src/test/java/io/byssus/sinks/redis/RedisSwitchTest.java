@@ -1,6 +1,5 @@
 package io.byssus.sinks.redis;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -14,7 +13,6 @@ import io.byssus.sinks.SinkTarget;
 import io.byssus.sinks.SinkTargetContract;
 import io.byssus.sinks.TableHistory;
 import io.byssus.sinks.TablePartition;
-import io.byssus.tables.ControlRecords;
 import io.byssus.tables.KeyExpression;
 import io.byssus.testkit.Program;
 import io.byssus.testkit.RandomRuns;
@@ -101,8 +99,8 @@ class RedisSwitchTest {
 
   @Test
   void theRowsOfAReleaseSurviveABuildAndReturnAfterARollback() {
-    Generation old = new Generation(1, new Topic(1).put(1, "old").put(2, "vanishes"), "a");
-    Generation built = new Generation(3, new Topic(3).put(1, "new").put(3, "appears"), "a");
+    Generation old = new Generation(1, new MemoryTopic(1).put(1, "old").put(2, "vanishes"), "a");
+    Generation built = new Generation(3, new MemoryTopic(3).put(1, "new").put(3, "appears"), "a");
     serving = 1;
     old.carry(0);
     assertEquals(Set.of("version", "owner", "row", "cluster"), direct.hkeys("row:a1"));
@@ -124,8 +122,8 @@ class RedisSwitchTest {
 
   @Test
   void aUserWithoutScanWritesAllRowsAndIsAskedForIt() {
-    Generation old = new Generation(1, new Topic(1).put(1, "old").put(2, "vanishes"), "a");
-    Generation built = new Generation(3, new Topic(3).put(1, "new"), "a");
+    Generation old = new Generation(1, new MemoryTopic(1).put(1, "old").put(2, "vanishes"), "a");
+    Generation built = new Generation(3, new MemoryTopic(3).put(1, "new"), "a");
     setUser("-scan");
     try {
       old.serve();
@@ -144,8 +142,8 @@ class RedisSwitchTest {
 
   @Test
   void aClaimThatWasPausedDoesNotEndALaterTerm() {
-    Generation first = new Generation(3, new Topic(3).put(1, "first"), "a");
-    Generation second = new Generation(4, new Topic(4).put(1, "second"), "a");
+    Generation first = new Generation(3, new MemoryTopic(3).put(1, "first"), "a");
+    Generation second = new Generation(4, new MemoryTopic(4).put(1, "second"), "a");
     pause =
         () -> {
           pause = () -> {};
@@ -157,7 +155,7 @@ class RedisSwitchTest {
 
   @Test
   void aRowDoesNotGoBackIfBothGenerationsReadOneTopic() {
-    Topic topic = new Topic(3).put(1, "first");
+    MemoryTopic topic = new MemoryTopic(3).put(1, "first");
     Generation lagging = new Generation(4, topic, "a");
     topic.put(1, "second");
     new Generation(3, topic, "a").serve();
@@ -173,7 +171,7 @@ class RedisSwitchTest {
   @Test
   void derivedRowsAreWrittenAgainAfterAFlushOrARestart() {
     for (int number : new int[] {1, 3}) {
-      Generation generation = new Generation(number, new Topic(number).put(1, "a"), "a");
+      Generation generation = new Generation(number, new MemoryTopic(number).put(1, "a"), "a");
       generation.serve();
       generation.carry(0);
       direct.flushAll();
@@ -193,7 +191,7 @@ class RedisSwitchTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
   void aServerThatBeginsToEvictIsRefusedAndLaterRepaired(int number) {
-    Topic topic = new Topic(number).put(1, "a").put(2, "b");
+    MemoryTopic topic = new MemoryTopic(number).put(1, "a").put(2, "b");
     Generation generation = new Generation(number, topic, "a");
     generation.serve();
     generation.carry(0);
@@ -223,7 +221,7 @@ class RedisSwitchTest {
 
   @Test
   void rowsAreWrittenAgainAfterAFailoverAndAFailback() throws Exception {
-    Generation generation = new Generation(1, new Topic(1).put(1, "a"), "a");
+    Generation generation = new Generation(1, new MemoryTopic(1).put(1, "a"), "a");
     try (RedisProcess other = RedisProcess.start(Program.REDIS.require(), anyPort -> List.of());
         Jedis primary = new Jedis("127.0.0.1", server.port());
         Jedis replica = new Jedis("127.0.0.1", other.port())) {
@@ -260,10 +258,10 @@ class RedisSwitchTest {
 
   private void run(Random random) {
     pause = () -> {};
-    Topic shared = new Topic(2);
+    MemoryTopic shared = new MemoryTopic(2);
     var released = new Generation(2, shared, "a");
     var otherKeys = new Generation(4, shared, "b");
-    var otherInput = new Generation(5, new Topic(3), "a");
+    var otherInput = new Generation(5, new MemoryTopic(3), "a");
     var sameKeys = new Generation(3, shared, "a");
     released.serve();
     int[] depth = {0};
@@ -308,53 +306,15 @@ class RedisSwitchTest {
     }
   }
 
-  private static final class Topic {
-    private final int number;
-    private final List<ConsumerRecord<byte[], byte[]>> records = new ArrayList<>();
-    private final Map<Integer, String> table = new TreeMap<>();
-
-    Topic(int number) {
-      this.number = number;
-    }
-
-    Topic put(int id, String value) {
-      table.put(id, "{\"v\":\"" + value + "\"}");
-      add(key(id), ("{\"after\":" + table.get(id) + "}").getBytes(UTF_8));
-      return this;
-    }
-
-    void change(Random random) {
-      int id = random.nextInt(4);
-      int choice = random.nextInt(10);
-      if (choice < 7) {
-        put(id, number + "." + records.size());
-      } else if (choice < 9) {
-        table.remove(id);
-        add(key(id), null);
-      } else {
-        table.clear();
-        add(ControlRecords.truncated(), ControlRecords.truncated());
-      }
-    }
-
-    private static byte[] key(int id) {
-      return ("{\"id\":" + id + "}").getBytes(UTF_8);
-    }
-
-    private void add(byte[] key, byte[] value) {
-      records.add(new ConsumerRecord<>("table", 0, records.size(), key, value));
-    }
-  }
-
   private final class Generation implements TableHistory {
     private final int number;
-    private final Topic topic;
+    private final MemoryTopic topic;
     private final String prefix;
     private final RedisRows rows;
     private int committed;
     private Runnable beforeWindow = () -> {};
 
-    Generation(int number, Topic topic, String prefix) {
+    Generation(int number, MemoryTopic topic, String prefix) {
       this.number = number;
       this.topic = topic;
       this.prefix = prefix;

@@ -51,8 +51,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Protocol;
@@ -202,28 +200,6 @@ class RedisTargetTest implements SinkTargetContract {
   private static RowChange deleted(RowChange row) {
     return new RowChange(
         row.key(), new TableRecord.Deleted(row.key()), row.offset(), row.columns(), 0);
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"allkeys-lru", "allkeys-random", "volatile-lru", "volatile-ttl"})
-  void onlyACacheMayEvict(String policy) throws Exception {
-    var options =
-        List.of(
-            "--maxmemory",
-            "1gb",
-            "--maxmemory-policy",
-            policy,
-            "--rename-command",
-            "CONFIG",
-            "hidden");
-    try (RedisProcess evicting = RedisProcess.start(Program.REDIS.require(), anyPort -> options);
-        Jedis admin = new Jedis("127.0.0.1", evicting.port());
-        SinkTarget writing = target(evicting.port(), RedisSpec.Mode.WRITE, 1);
-        SinkTarget cache = target(evicting.port(), RedisSpec.Mode.INVALIDATE, 1)) {
-      assertTrue(failure(writing).contains("maxmemory-policy " + policy), failure(writing));
-      assertEquals(0, admin.dbSize());
-      assertEquals(List.of(), cache.write(PARTITION, new RowChanges(List.of(row("a", 0)))).join());
-    }
   }
 
   @Test
@@ -381,7 +357,7 @@ class RedisTargetTest implements SinkTargetContract {
     }
   }
 
-  private static String failure(SinkTarget sink) {
+  static String failure(SinkTarget sink) {
     return Assertions.assertThrows(
             CompletionException.class,
             () -> sink.write(PARTITION, new RowChanges(List.of(row("new", 1)))).join())
@@ -389,7 +365,7 @@ class RedisTargetTest implements SinkTargetContract {
         .getMessage();
   }
 
-  private static SinkTarget target(int port, RedisSpec.Mode mode, int source) {
+  static SinkTarget target(int port, RedisSpec.Mode mode, int source) {
     return target(new HostPort("127.0.0.1", port), mode, source, Optional.empty(), "");
   }
 
@@ -405,7 +381,7 @@ class RedisTargetTest implements SinkTargetContract {
         : new CacheInvalidation(redis, name, fillTime);
   }
 
-  private static RowChange row(String text, long offset) {
+  static RowChange row(String text, long offset) {
     return row(1, text, offset);
   }
 

@@ -8,6 +8,7 @@ import io.byssus.client.internal.Failures;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.signals.v1.SendEventsRequest;
 import io.byssus.proto.signals.v1.SignalServiceGrpc;
+import java.time.Clock;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -21,12 +22,11 @@ public final class EventsCall {
    *
    * @param deadline on the clock of {@code calls}
    */
-  public static void run(Calls calls, SendEventsRequest request, String requestId, long deadline) {
+  public static void run(
+      Calls calls, Clock clock, SendEventsRequest request, String requestId, long deadline) {
     // The time comes first, so that simultaneous events are ordered by their calls.
     String key =
-        System.currentTimeMillis()
-            + "-"
-            + Integer.toUnsignedString(ThreadLocalRandom.current().nextInt());
+        clock.millis() + "-" + Integer.toUnsignedString(ThreadLocalRandom.current().nextInt());
     var call = AdminCall.of(calls, SignalServiceGrpc.getSendEventsMethod(), request);
     var uncertain = new AtomicReference<CallFailure>();
     try {
