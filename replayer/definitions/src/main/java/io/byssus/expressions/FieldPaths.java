@@ -21,7 +21,12 @@ public final class FieldPaths {
 
   /** Analyses an expression. */
   public FieldPaths(CelExpression expression, String variable) {
-    whole.addAll(visit(expression.syntax().getExpr(), Map.of(variable, Set.of(List.of()))));
+    this(expression.syntax().getExpr(), variable);
+  }
+
+  /** Analyses an expression that was compiled with other variables or functions. */
+  public FieldPaths(CelExpr expression, String variable) {
+    whole.addAll(visit(expression, Map.of(variable, Set.of(List.of()))));
   }
 
   /** The fields that it selects or tests. */

@@ -9,12 +9,12 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.ByteString;
 import dev.cel.bundle.Cel;
 import dev.cel.bundle.CelFactory;
+import dev.cel.common.CelAbstractSyntaxTree;
 import dev.cel.common.CelValidationException;
 import dev.cel.common.types.MapType;
 import dev.cel.common.types.SimpleType;
 import dev.cel.runtime.CelEvaluationException;
 import dev.cel.runtime.Program;
-import io.byssus.expressions.CelExpression;
 import io.byssus.expressions.FieldPaths;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -41,8 +41,8 @@ public final class KeyExpression {
 
   private static final JsonFactory JSON = new JsonFactory();
 
+  private final CelAbstractSyntaxTree syntax;
   private final Program program;
-  private final String text;
   private final boolean usesRowKey;
 
   /**
@@ -51,10 +51,10 @@ public final class KeyExpression {
    * @throws IllegalArgumentException where it is none, or makes no text; says why and where
    */
   public KeyExpression(String text) {
-    this.text = text;
     usesRowKey = text.contains(PARTITION_KEY) || text.contains(SORT_KEY);
     try {
-      program = CEL.createProgram(CEL.compile(text).getAst());
+      syntax = CEL.compile(text).getAst();
+      program = CEL.createProgram(syntax);
     } catch (CelValidationException | CelEvaluationException e) {
       throw new IllegalArgumentException(e.getMessage(), e);
     }
@@ -62,8 +62,7 @@ public final class KeyExpression {
 
   /** The key columns that it names. */
   public Set<String> columns() {
-    var expression = new CelExpression(text, List.of("key", "table", "database"));
-    return new FieldPaths(expression, "key").fields();
+    return new FieldPaths(syntax.getExpr(), "key").fields();
   }
 
   /**

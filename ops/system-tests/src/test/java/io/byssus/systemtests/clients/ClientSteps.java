@@ -1,6 +1,5 @@
 package io.byssus.systemtests.clients;
 
-
 import io.byssus.client.ByssusClient;
 import io.byssus.client.admin.NamespaceSettings;
 import java.net.URI;
