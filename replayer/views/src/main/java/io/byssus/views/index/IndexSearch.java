@@ -1,7 +1,5 @@
 package io.byssus.views.index;
 
-import com.google.common.cache.Cache;
-import com.google.common.cache.CacheBuilder;
 import com.google.protobuf.ByteString;
 import io.byssus.definitions.family.ResultAge;
 import io.byssus.definitions.family.StoreReads;
@@ -24,7 +22,6 @@ import io.byssus.proto.views.v1.FindResponse;
 import io.byssus.proto.views.v1.FoundDocument;
 import io.byssus.tables.RowKey;
 import io.grpc.Context;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
@@ -50,18 +47,6 @@ public final class IndexSearch {
 
   /** Read for an empty page, because only reads of documents count towards the view's quota. */
   private static final RowKey ANY_KEY = new RowKey("-", "");
-
-  private static final int MAX_CACHED_INDEXES = 10_000;
-
-  /**
-   * Whether an index omits documents, by its identity. Without this cache, every query would also
-   * read the shards that list them.
-   */
-  private final Cache<DocumentIndex, Boolean> omitting =
-      CacheBuilder.newBuilder()
-          .maximumSize(MAX_CACHED_INDEXES)
-          .expireAfterWrite(Duration.ofSeconds(1))
-          .build();
 
   private final StoreReads reads;
   private final Executor filters;
@@ -163,10 +148,6 @@ public final class IndexSearch {
     }
 
     private CompletableFuture<Boolean> omitsDocuments() {
-      Boolean cached = query.request().getLinearizable() ? null : omitting.getIfPresent(index);
-      if (cached != null) {
-        return CompletableFuture.completedFuture(cached);
-      }
       return scan(index.omittedScans())
           .thenApply(
               results -> {
@@ -177,7 +158,6 @@ public final class IndexSearch {
                   }
                   omits |= result.getPage().getRecordsCount() > 0;
                 }
-                omitting.put(index, omits);
                 return omits;
               });
     }
