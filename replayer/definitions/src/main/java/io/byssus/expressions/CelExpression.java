@@ -4,22 +4,12 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.protobuf.NullValue;
 import dev.cel.bundle.Cel;
-import dev.cel.bundle.CelBuilder;
-import dev.cel.bundle.CelFactory;
 import dev.cel.common.CelAbstractSyntaxTree;
 import dev.cel.common.CelErrorCode;
-import dev.cel.common.CelOptions;
 import dev.cel.common.CelValidationException;
 import dev.cel.common.ast.CelExpr;
 import dev.cel.common.ast.CelExpr.ExprKind.Kind;
 import dev.cel.common.navigation.CelNavigableExpr;
-import dev.cel.common.types.CelType;
-import dev.cel.common.types.ListType;
-import dev.cel.common.types.MapType;
-import dev.cel.common.types.SimpleType;
-import dev.cel.extensions.CelExtensions;
-import dev.cel.extensions.CelStringExtensions;
-import dev.cel.parser.CelStandardMacro;
 import dev.cel.runtime.CelEvaluationException;
 import dev.cel.runtime.CelRuntime;
 import dev.cel.runtime.CelVariableResolver;
@@ -27,7 +17,6 @@ import io.byssus.expressions.ColumnOverloads.Options;
 import io.byssus.model.ErrorValue;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -79,9 +68,6 @@ public final class CelExpression {
   /** A single equals sign. A repeated group in this pattern would overflow the stack. */
   private static final Pattern ASSIGNMENT = Pattern.compile("[^=!<>']=(?!=)");
 
-  /** Were it any type, event["a"] would take the type of the first function that it is given to. */
-  private static final CelType FIELDS = MapType.create(SimpleType.STRING, SimpleType.DYN);
-
   private final String text;
   private final Cel cel;
   private final CelAbstractSyntaxTree syntax;
@@ -111,7 +97,7 @@ public final class CelExpression {
   private CelExpression(String text, List<String> variables, boolean truncates) {
     this(
         text,
-        ENVIRONMENTS.computeIfAbsent(variables, CelExpression::environment),
+        ENVIRONMENTS.computeIfAbsent(variables, CelEnvironment::of),
         NumberOverloads.rewrite(check(text, variables), truncates));
   }
 
@@ -205,32 +191,6 @@ public final class CelExpression {
    */
   public static CelExpression forKey(String text) {
     return new CelExpression(text, EVENT_VARIABLES, true);
-  }
-
-  @SuppressWarnings("deprecation") // Stored results depend on the semantics of this runtime.
-  private static Cel environment(List<String> variables) {
-    // Earlier releases lack format(), and CostModel cannot bound its result.
-    var strings =
-        CelExtensions.strings(
-            EnumSet.complementOf(EnumSet.of(CelStringExtensions.Function.FORMAT)));
-    CelBuilder cel =
-        ColumnOverloads.addTo(NumberOverloads.addTo(CelFactory.legacyCelBuilder()))
-            .setOptions(CelOptions.current().enableHeterogeneousNumericComparisons(true).build())
-            .setStandardMacros(CelStandardMacro.STANDARD_MACROS)
-            .addCompilerLibraries(strings, CelExtensions.optional())
-            .addRuntimeLibraries(strings, CelExtensions.optional())
-            .addFunctionDeclarations(ExactSum.DECLARATION)
-            .addFunctionBindings(ExactSum.BINDING);
-    for (String variable : variables) {
-      cel.addVar(
-          variable,
-          switch (variable) {
-            case JOINED -> ListType.create(FIELDS);
-            case SOURCE -> SimpleType.STRING;
-            default -> FIELDS;
-          });
-    }
-    return cel.build();
   }
 
   /** Empty unless the expression only selects fields of a variable. */

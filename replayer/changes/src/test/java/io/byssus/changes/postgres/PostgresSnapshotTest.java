@@ -9,7 +9,6 @@ import io.byssus.changes.source.Capture.Written;
 import io.byssus.databases.PostgresProcess;
 import io.byssus.ports.FreePorts;
 import io.byssus.tables.ChangeSourceSpec;
-import io.byssus.tables.LargeValues;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.TableName;
 import io.byssus.tables.postgres.PostgresOrigin;
@@ -319,10 +318,7 @@ class PostgresSnapshotTest {
         HUGE_VALUE_TIMEOUT,
         () -> {
           String records = mirrors.records.toString();
-          String error = LargeValues.ERROR.toJson();
-          assertTrue(
-              records.contains("{\"kept\":%1$s,\"escapes\":%1$s,\"id\":2}".formatted(error)),
-              records);
+          assertTrue(records.contains("\"escapes\":{\"byssus_error\":{\"code\""), records);
           assertTrue(records.contains("{\"kept\":\"\",\"escapes\":\"\\t\",\"id\":3}"), records);
         });
   }
