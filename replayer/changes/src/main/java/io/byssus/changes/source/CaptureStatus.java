@@ -264,6 +264,10 @@ final class CaptureStatus {
     failing.put(table, error);
   }
 
+  boolean isFailing(TableName table) {
+    return failing.containsKey(table);
+  }
+
   /** Sets the error of a snapshot that keeps restarting. It outlasts {@link #forget}. */
   void restarting(TableName table, String error) {
     restarting.put(table, error);

@@ -3,6 +3,9 @@ package io.byssus.changes.postgres;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import io.byssus.model.ResultConditions;
+import io.byssus.proto.kv.v1.ResultCondition.Code;
 import io.byssus.changes.source.Capture;
 import io.byssus.changes.source.MigrationCheck;
 import io.byssus.changes.source.OptionalColumns;
@@ -230,7 +233,7 @@ class PostgresSchemaTest {
     }
   }
 
-  /** The topic of b is empty while b has no key, although its row exists. */
+  /** No cut has b while b has no key or does not exist, and its topic keeps the row. */
   private static void dropKey(Mirrors mirrors, CutSums sums) throws Exception {
     String drop = "ALTER TABLE cuts.b DROP id";
     server.execute(drop);
@@ -245,7 +248,10 @@ class PostgresSchemaTest {
     server.execute(drop);
     sums.awaitHold();
     server.execute("DROP TABLE cuts.b; UPDATE cuts.a SET n = 0");
-    sums.await(0);
+    mirrors.untilEquals(List.of(), mirrors::failing);
+    sums.awaitHold();
+    assertEquals(1, sums.first);
+    assertEquals(1, mirrors.kept("cuts.b").size());
   }
 
   /** Replaces the table b in one transaction, and after capture has found it to be absent. */
@@ -264,9 +270,15 @@ class PostgresSchemaTest {
           "SET search_path = cuts; %s; UPDATE a SET n = %d"
               .formatted(step.getKey(), step.getValue()));
       var probe = new SentProbe(mirrors.capture, "cuts.b", false);
-      mirrors.until(() -> assertTrue(probe.isComplete()));
-      assertEquals(Integer.signum(step.getValue()), mirrors.rows("cuts.b").size(), step.getKey());
-      sums.await(step.getValue());
+      if (step.getValue() == 0) {
+        mirrors.until(() -> assertTrue(!probe.isComplete() && probe.hold == Code.TABLE_MISSING));
+        sums.awaitHold();
+      } else {
+        mirrors.until(() -> assertTrue(probe.isComplete()));
+        assertFalse(ResultConditions.needsOperator(probe.hold), step.getKey());
+        sums.await(step.getValue());
+      }
+      assertEquals(1, mirrors.kept("cuts.b").size(), step.getKey());
     }
   }
 

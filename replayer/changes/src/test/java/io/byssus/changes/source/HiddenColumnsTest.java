@@ -102,7 +102,8 @@ class HiddenColumnsTest {
     execute("ALTER TABLE users RENAME COLUMN hash TO digest", "UPDATE users SET name = 'Bea'");
     await(List.of("users"), this::withheld);
     await(Map.of(), () -> mirror("users"));
-    awaitCuts(true, () -> counts.contains(0));
+    awaitCuts(true, () -> held);
+    assertFalse(records.toString().contains("truncated"), records::toString);
     assertTrue(capture.parts().get(1).getError().contains("add renamed.users.digest to 'mask"));
     assertTrue(warnings().contains(CaptureStatus.NO_TABLES), warnings());
     capture.request(SnapshotRequest.ofWatermark(new TableName(database, "users"), "verifying"));
@@ -336,9 +337,7 @@ class HiddenColumnsTest {
   }
 
   private Map<String, String> mirror(String table) {
-    return Mirror.of(
-        new TableName(database, table),
-        records.stream().filter(r -> !r.key().contains("watermark")).toList());
+    return Mirror.of(new TableName(database, table), records);
   }
 
   private List<String> withheld() {

@@ -59,7 +59,7 @@ class LastingCaptureTest {
   }
 
   @Test
-  void tablesThatAreGoneAreEmptyAndEveryTopicHasAnEnd() throws Exception {
+  void tablesThatAreGoneAreHeldAndEveryTopicHasAnEnd() throws Exception {
     database.execute(
         "CREATE DATABASE gone",
         "CREATE DATABASE gone2",
@@ -101,7 +101,7 @@ class LastingCaptureTest {
   }
 
   @Test
-  void aSnapshotOfAllEmptiesTablesThatWereDroppedUnseen() throws Exception {
+  void aSnapshotOfAllHoldsTablesThatWereDroppedUnseen() throws Exception {
     database.execute(
         "CREATE DATABASE unseen",
         "CREATE TABLE unseen.a(id INT PRIMARY KEY)",
@@ -113,7 +113,7 @@ class LastingCaptureTest {
       capture.stopTask();
       database.execute("SET sql_log_bin = 0", "DROP TABLE unseen.b");
       capture.request(ALL);
-      List<Capture.Written> all = capture.until(ends(7));
+      List<Capture.Written> all = capture.until(ends(4));
       assertEquals(Map.of("1", "{\"id\":1}"), Mirror.of(new TableName("unseen", "a"), all));
       assertEquals(Map.of(), Mirror.of(new TableName("unseen", "b"), all));
     }

@@ -100,8 +100,11 @@ final class SelfProbesTest implements ModelStream {
                 .addChangedColumns("note")
                 .build()),
         held.getHeldTablesList());
+    status.failing(TABLE, "the database user may not read this table");
+    assertEquals(Code.TABLE_NOT_CAPTURED, pollAt(18_000).getHeldTables(0).getCause());
+
     due.done(due.start(snapshot));
-    assertEquals(List.of(), pollAt(18_000).getHeldTablesList());
+    assertEquals(List.of(), pollAt(20_000).getHeldTablesList());
   }
 
   @Test

@@ -1,5 +1,7 @@
 package io.byssus.changes.source;
 
+import io.byssus.model.ResultConditions;
+import io.byssus.proto.kv.v1.ResultCondition.Code;
 import io.byssus.tables.CaptureJson;
 import io.byssus.tables.ColumnUse;
 import io.byssus.tables.Probe;
@@ -18,6 +20,9 @@ public final class SentProbe {
   private boolean complete;
   private String heldBy = "";
 
+  /** The most severe obstacle that capture has reported. */
+  public Code hold = Code.CODE_UNSPECIFIED;
+
   /** Replaces the capture's previous probe. */
   public SentProbe(Capture capture, String table, boolean passive) {
     this.capture = capture;
@@ -31,6 +36,9 @@ public final class SentProbe {
       Probe.Response response = CaptureJson.read(json, Probe.Response.class);
       complete |= response.id().equals(probe.id()) && response.heldBy().isEmpty();
       heldBy = response.id().equals(probe.id()) ? response.heldBy() : heldBy;
+      if (response.id().equals(probe.id())) {
+        hold = ResultConditions.worse(ResultConditions.of(hold, ""), ResultConditions.of(response.hold(), "")).getCode();
+      }
     }
   }
 

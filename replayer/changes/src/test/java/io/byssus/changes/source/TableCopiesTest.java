@@ -3,6 +3,7 @@ package io.byssus.changes.source;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.HashSet;
 import io.byssus.mariadb.EmbeddedMariaDb;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.SnapshotRequest;
@@ -130,7 +131,15 @@ class TableCopiesTest {
           "INSERT INTO moved.c VALUES (3, 3)",
           "RENAME TABLE elsewhere.b TO moved.b",
           "DROP TABLE moved.a");
-      List<Capture.Written> all = capture.until(ends(11));
+      Predicate<Capture.Written> snapshots = ends(8);
+      var seen = new HashSet<String>();
+      List<Capture.Written> all =
+          capture.until(
+              r -> {
+                seen.add(snapshots.test(r) ? "read" : r.leavesHeld(false) ? "held" : "");
+                return seen.containsAll(Set.of("read", "held"));
+              });
+      assertTrue(all.stream().noneMatch(r -> r.key().contains("truncated")));
       assertEquals(Map.of(), Mirror.of(new TableName("moved", "a"), all));
       assertEquals(rows("moved.b"), Mirror.of(new TableName("moved", "b"), all));
       assertEquals(rows("moved.c"), Mirror.of(new TableName("moved", "c"), all));

@@ -53,8 +53,8 @@ public final class HeldTables {
             Set.copyOf(held.getAddedColumnsList()),
             Set.copyOf(held.getChangedColumnsList()));
     if (stale.holds(use)) {
-      Code code = held.getLeftOut() ? held.getCause() : Code.REREADING;
-      code = code == Code.CODE_UNSPECIFIED ? Code.TABLE_NOT_CAPTURED : code;
+      Code usual = held.getLeftOut() ? Code.TABLE_NOT_CAPTURED : Code.REREADING;
+      Code code = held.getCause() == Code.CODE_UNSPECIFIED ? usual : held.getCause();
       holds.add(new Hold(code, held.getAsOfMs(), reason(code, table, Set.of())));
     }
     Map<String, Long> missing = Maps.filterKeys(held.getMissingColumnsMap(), use.named()::contains);
