@@ -191,7 +191,9 @@ final class SelfProbes {
             .addAllAddedColumns(stale.added())
             .addAllChangedColumns(stale.changed())
             .setLeftOut(cause.isPresent())
-            .setCause(cause.orElse(status.isFailing(table) ? Code.TABLE_NOT_CAPTURED : Code.CODE_UNSPECIFIED))
+            .setCause(
+                cause.orElse(
+                    status.isFailing(table) ? Code.TABLE_NOT_CAPTURED : Code.CODE_UNSPECIFIED))
             .putAllMissingColumns(Maps.toMap(missing, one -> earlier.getOrDefault(one, tableMs)))
             .build());
   }

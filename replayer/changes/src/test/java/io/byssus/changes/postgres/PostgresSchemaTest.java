@@ -1,18 +1,18 @@
 package io.byssus.changes.postgres;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import io.byssus.model.ResultConditions;
-import io.byssus.proto.kv.v1.ResultCondition.Code;
 import io.byssus.changes.source.Capture;
 import io.byssus.changes.source.MigrationCheck;
 import io.byssus.changes.source.OptionalColumns;
 import io.byssus.changes.source.SentProbe;
 import io.byssus.clustermap.Threads;
 import io.byssus.databases.PostgresProcess;
+import io.byssus.model.ResultConditions;
 import io.byssus.ports.FreePorts;
+import io.byssus.proto.kv.v1.ResultCondition.Code;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.TableName;

@@ -37,7 +37,10 @@ public final class SentProbe {
       complete |= response.id().equals(probe.id()) && response.heldBy().isEmpty();
       heldBy = response.id().equals(probe.id()) ? response.heldBy() : heldBy;
       if (response.id().equals(probe.id())) {
-        hold = ResultConditions.worse(ResultConditions.of(hold, ""), ResultConditions.of(response.hold(), "")).getCode();
+        hold =
+            ResultConditions.worse(
+                    ResultConditions.of(hold, ""), ResultConditions.of(response.hold(), ""))
+                .getCode();
       }
     }
   }

@@ -3,7 +3,6 @@ package io.byssus.changes.source;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.HashSet;
 import io.byssus.mariadb.EmbeddedMariaDb;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.SnapshotRequest;
@@ -14,6 +13,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
