@@ -1,17 +1,13 @@
 package io.byssus.sinks.tracking;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.google.common.collect.Streams;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
-import io.byssus.clustermap.health.SkippedChanges;
 import io.byssus.replayer.streams.Encoder;
 import io.byssus.replayer.streams.Keys;
 import io.byssus.replayer.streams.SortedStore;
 import io.byssus.replayer.streams.Timers;
 import io.byssus.sinks.tracking.TrackedChange.Cause;
-import io.byssus.tables.ControlRecords;
 import io.byssus.tables.MissingColumns;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableRecord;
@@ -37,21 +33,15 @@ import org.apache.kafka.streams.KeyValue;
  * NEVER (8), LOADED                                   the schema digest; absent until a snapshot ends
  * NEVER (8), CONTROLS, offset (8)                     a {@link PendingControl}
  * NEVER (8), ROWS, partition key, sort key            a {@link TrackedRow}
- * NEVER (8), PENDING                                  a {@link Pending}; absent after a snapshot
+ * NEVER (8), PENDING                                  a gap or a migration, until a snapshot ends
  * NEVER (8), HELD                                     present from a hold until a snapshot ends
  * </pre>
  *
  * Keys that begin with {@link Timers#NEVER} are never due, so all share one store.
  */
 public final class RowTracker {
-  private static final byte[] LOADED = section(0).toBytes();
   private static final byte[] CONTROLS = section(1).toBytes();
   private static final byte[] ROWS = section(2).toBytes();
-
-  /** A scan of the rows includes the first key of section 3. */
-  private static final byte[] PENDING = section(4).toBytes();
-
-  private static final byte[] HELD = section(5).toBytes();
 
   private static final int PAGE = 100;
 
@@ -62,25 +52,8 @@ public final class RowTracker {
   private final Timers timers;
   private final RowProjection projection;
   private final Output output;
-  private boolean firstLoad;
+  private final ChangeCauses causes;
   private boolean hasControls;
-
-  /** That of the last snapshot of the whole table; empty if a row may have another schema. */
-  private String schemaDigest;
-
-  private Pending pending;
-
-  /** Whether changes were not read, so that every difference in a snapshot is a change. */
-  private boolean held;
-
-  /** What has happened since the last snapshot with a schema digest. The name is stored. */
-  private enum Pending {
-    NOTHING,
-    /** A snapshot with another schema has begun. */
-    MIGRATION,
-    /** Capture has skipped changes, so a snapshot's unknown rows were inserted meanwhile. */
-    GAP
-  }
 
   /** A record, or the row in it, cannot be read. The state is unchanged. */
   public static final class UnreadableException extends IllegalArgumentException {
@@ -110,12 +83,7 @@ public final class RowTracker {
     this.timers = new Timers(store);
     this.projection = projection;
     this.output = output;
-    byte[] loaded = store.get(LOADED);
-    this.firstLoad = derived && loaded == null;
-    this.schemaDigest = loaded == null ? "" : new String(loaded, UTF_8);
-    byte[] stored = store.get(PENDING);
-    this.pending = stored == null ? Pending.NOTHING : Pending.valueOf(new String(stored, UTF_8));
-    this.held = store.get(HELD) != null;
+    this.causes = new ChangeCauses(store, derived);
     this.hasControls = firstControl().isPresent();
   }
 
@@ -123,17 +91,9 @@ public final class RowTracker {
   public boolean skips(Headers headers) {
     boolean skips = MissingColumns.holds(headers, projection.namedColumns());
     if (skips) {
-      hold();
+      causes.hold();
     }
     return skips;
-  }
-
-  /** The rows of a first snapshot are no changes, even if it was interrupted. */
-  private void hold() {
-    if (!held && (!schemaDigest.isEmpty() || pending != Pending.NOTHING)) {
-      held = true;
-      store.put(HELD, new byte[0]);
-    }
   }
 
   /**
@@ -148,21 +108,7 @@ public final class RowTracker {
     Optional<RowKey> row = rowOf(record);
     Envelope envelope = reading(() -> Envelope.read(value, timestampMs));
     if (row.isEmpty()) {
-      if (record instanceof TableRecord.EndOfSnapshot end && end.partitionKeys().isEmpty()) {
-        firstLoad = false;
-        saveSchemaDigest(envelope.schemaDigest());
-        save(Pending.NOTHING);
-        if (held && !schemaDigest.isEmpty()) {
-          held = false;
-          store.put(HELD, null);
-        }
-      } else if (record.equals(new TableRecord.Watermark(ControlRecords.INTERRUPTED))) {
-        hold();
-      } else if (record instanceof TableRecord.Watermark mark
-          && SkippedChanges.isWarning(mark.text())
-          && (!schemaDigest.isEmpty() || pending == Pending.MIGRATION)) {
-        save(Pending.GAP);
-      }
+      causes.control(record, envelope);
       save(new PendingControl(key, value, offset, envelope.timeMs(), Keys.FIRST));
       return;
     }
@@ -177,14 +123,13 @@ public final class RowTracker {
     byte[] at = storeKey(row.get());
     deleteIfDue(at, row.get(), nowMs);
     TrackedRow old = get(at);
-    if (envelope.snapshot()
-        && !schemaDigest.isEmpty()
-        && !schemaDigest.equals(envelope.schemaDigest())) {
-      saveSchemaDigest("");
-      save(pending == Pending.GAP ? pending : Pending.MIGRATION);
-    }
     long timeMs = projection.timeMs(envelope);
-    Cause cause = cause(envelope, old, after, nowMs - timestampMs);
+    Cause cause =
+        causes.row(
+            envelope,
+            old.exists(),
+            () -> after.filter(now -> projection.differs(old.output(), now)).isPresent(),
+            nowMs - timestampMs);
     if (after.isEmpty()) {
       delete(at, old, expiresMs <= nowMs ? Cause.EXPIRY : cause, timeMs, offset, nowMs);
       return;
@@ -208,37 +153,6 @@ public final class RowTracker {
           new TrackedChange(
               now.key(), row.get(), before, after, cause, now.timeMs(), offset, old.timeMs()));
     }
-  }
-
-  /**
-   * A row that differs in a snapshot with the previous one's schema has changed in the database.
-   */
-  private Cause cause(Envelope envelope, TrackedRow old, Optional<ByteString> after, long ageMs) {
-    if (!envelope.snapshot()) {
-      return firstLoad ? Cause.SNAPSHOT : Cause.CHANGE;
-    }
-    // An unknown row need not be new if compaction may have removed its earlier records.
-    boolean comparable = old.exists() || ageMs < MissedDeletions.COMPACTION_LAG.toMillis();
-    boolean inserted = (held || pending == Pending.GAP) && !old.exists();
-    boolean updated =
-        held
-            && old.exists()
-            && after.filter(now -> projection.differs(old.output(), now)).isPresent();
-    return comparable && (inserted || updated || !schemaDigest.isEmpty())
-        ? Cause.CHANGE
-        : Cause.SNAPSHOT;
-  }
-
-  private void save(Pending next) {
-    if (next != pending) {
-      pending = next;
-      store.put(PENDING, next == Pending.NOTHING ? null : next.name().getBytes(UTF_8));
-    }
-  }
-
-  private void saveSchemaDigest(String digest) {
-    schemaDigest = digest;
-    store.put(LOADED, digest.getBytes(UTF_8));
   }
 
   /**
@@ -422,7 +336,7 @@ public final class RowTracker {
     return new RowKey(Encoder.getText(in), Encoder.getText(in));
   }
 
-  private static Encoder section(int number) {
+  static Encoder section(int number) {
     return new Encoder().putLong(Timers.NEVER).putByte(number);
   }
 }
