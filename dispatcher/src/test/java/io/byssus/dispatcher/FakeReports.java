@@ -3,6 +3,7 @@ package io.byssus.dispatcher;
 import io.byssus.proto.admin.v1.ReplicaState;
 import io.byssus.proto.internal.v1.ReplicaReport;
 import io.byssus.proto.internal.v1.WatchReplicasResponse;
+import io.byssus.proto.kv.v1.ReadContext;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +12,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** What a server made by hand tells of its replicas, 20 times a second. */
+/** What a server made by hand tells of its replicas, 20 times a second and in reads. */
 final class FakeReports implements AutoCloseable {
   private final int shardCount;
   private final ReplayedLog log;
@@ -23,6 +24,7 @@ final class FakeReports implements AutoCloseable {
   private volatile long lagRecords;
   private volatile long shardClockMs;
   private volatile long logTimeMs;
+  private volatile ReadContext results = ReadContext.getDefaultInstance();
 
   FakeReports(int shardCount, ReplayedLog log, BooleanSupplier silent) {
     this.shardCount = shardCount;
@@ -46,8 +48,18 @@ final class FakeReports implements AutoCloseable {
     report();
   }
 
-  long ageMs() {
-    return ageMs;
+  /** Sets the age and the condition that all reads report. */
+  void results(ReadContext reported) {
+    results = reported;
+  }
+
+  ReadContext context(int shard) {
+    return results.toBuilder()
+        .setShard(shard)
+        .setPosition(log.applied(shard))
+        .setSeenPosition(log.applied(shard))
+        .setAgeMs(ageMs)
+        .build();
   }
 
   void watch(ServerCallStreamObserver<WatchReplicasResponse> watcher) {

@@ -33,7 +33,6 @@ import io.byssus.proto.internal.v1.WatchReplicasResponse;
 import io.byssus.proto.internal.v1.WriteOutcome;
 import io.byssus.proto.kv.v1.GetResponse;
 import io.byssus.proto.kv.v1.NamespaceRecord;
-import io.byssus.proto.kv.v1.ReadContext;
 import io.byssus.proto.kv.v1.RecordVersion;
 import io.byssus.proto.kv.v1.ScanRecord;
 import io.byssus.proto.kv.v1.WriterStamp;
@@ -64,7 +63,6 @@ final class FakeServer extends ShardServiceGrpc.ShardServiceImplBase implements 
   private final List<String> calls = new CopyOnWriteArrayList<>();
   private final List<ShardScanRequest> scans = new CopyOnWriteArrayList<>();
   private final List<ShardView> views = new CopyOnWriteArrayList<>();
-  private volatile ReadContext results = ReadContext.getDefaultInstance();
   private final FakeReports reports;
   private final FakeScans scanStreams = new FakeScans(this::isHanging);
   private final FakeMultiReads multiReads;
@@ -85,8 +83,8 @@ final class FakeServer extends ShardServiceGrpc.ShardServiceImplBase implements 
   FakeServer(String nodeId, InMemoryWal wal, int shardCount) throws IOException {
     this.nodeId = nodeId;
     this.log = new ReplayedLog(wal);
-    this.multiReads = new FakeMultiReads(log, this::problem, this::context);
     this.reports = new FakeReports(shardCount, log, this::isHanging);
+    this.multiReads = new FakeMultiReads(log, this::problem, reports::context);
     start();
   }
 
@@ -203,7 +201,7 @@ final class FakeServer extends ShardServiceGrpc.ShardServiceImplBase implements 
         () -> {
           // What is read is read before the answer is held back.
           log.find(request).ifPresent(answer::setRecord);
-          answer.setContext(context(request.getView().getShard()));
+          answer.setContext(reports.context(request.getView().getShard()));
           if (!gate.isDone()) {
             noteCancellation();
             gate.join();
@@ -254,7 +252,7 @@ final class FakeServer extends ShardServiceGrpc.ShardServiceImplBase implements 
         (piece, end) ->
             ShardScanResponse.newBuilder()
                 .addAllRecords(piece)
-                .setContext(context(shard))
+                .setContext(reports.context(shard))
                 .setEnd(end)
                 .build());
   }
@@ -271,7 +269,7 @@ final class FakeServer extends ShardServiceGrpc.ShardServiceImplBase implements 
         (piece, end) ->
             ShardScanNamespaceResponse.newBuilder()
                 .addAllRecords(piece)
-                .setContext(context(shard))
+                .setContext(reports.context(shard))
                 .setEnd(end)
                 .build());
   }
@@ -288,7 +286,9 @@ final class FakeServer extends ShardServiceGrpc.ShardServiceImplBase implements 
           int size = Math.min(request.getLimit(), all.size());
           ShardListVersionsResponse.Builder answer =
               ShardListVersionsResponse.newBuilder().addAllVersions(all.subList(0, size));
-          answer.setContext(context(request.getView().getShard())).setEnd(size == all.size());
+          answer
+              .setContext(reports.context(request.getView().getShard()))
+              .setEnd(size == all.size());
           answer(caller, answer.build());
         });
   }
@@ -381,20 +381,6 @@ final class FakeServer extends ShardServiceGrpc.ShardServiceImplBase implements 
     return log.reaches(view.getShard(), view.getAtLeast())
         ? Optional.empty()
         : Optional.of(ErrorCode.REPLICA_BEHIND);
-  }
-
-  /** Sets the age and the condition that all reads report. */
-  void results(ReadContext reported) {
-    results = reported;
-  }
-
-  private ReadContext context(int shard) {
-    return results.toBuilder()
-        .setShard(shard)
-        .setPosition(log.applied(shard))
-        .setSeenPosition(log.applied(shard))
-        .setAgeMs(reports.ageMs())
-        .build();
   }
 
   @Override

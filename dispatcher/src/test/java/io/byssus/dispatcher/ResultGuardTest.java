@@ -42,6 +42,7 @@ class ResultGuardTest {
     cluster
         .servers
         .getFirst()
+        .reports()
         .results(
             ReadContext.newBuilder()
                 .setResultAgeMs(5_000)

@@ -43,7 +43,7 @@ public final class StorageSeat implements AutoCloseable {
 
   /** Takes some of what has ended off the disk. */
   public static void removeEnded(Shard shard) {
-    shard.removeEnded(ShardApplier.REMOVAL_NANOS);
+    shard.removeEnded(ExpiryRemover.REMOVAL_NANOS);
   }
 
   /** Ends a shard as a crash does. */

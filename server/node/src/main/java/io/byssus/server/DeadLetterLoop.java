@@ -53,7 +53,7 @@ final class DeadLetterLoop implements AutoCloseable {
         pending.peek().stream().flatMap(number -> host.find(number).stream()).toList()) {
       try {
         Optional<Shard> shard = replica.shardIfOpen();
-        if (shard.isPresent() && shard.get().deadLetters() > 0 && owns(replica.shard())) {
+        if (shard.isPresent() && shard.get().deadLetters().size() > 0 && owns(replica.shard())) {
           copy(replica.shard(), shard.get());
         }
       } catch (ExecutionException | TimeoutException | ByssusException e) {
@@ -73,7 +73,7 @@ final class DeadLetterLoop implements AutoCloseable {
   }
 
   private static boolean mayHaveLetters(Replica replica) {
-    return replica.shardIfOpen().map(shard -> shard.deadLetters() > 0).orElse(true);
+    return replica.shardIfOpen().map(shard -> shard.deadLetters().size() > 0).orElse(true);
   }
 
   private boolean owns(int shard) {
@@ -86,7 +86,7 @@ final class DeadLetterLoop implements AutoCloseable {
       appender =
           new DeadLetterAppender(kafka, host.logIdentity().orElseThrow().getDeadLetterTopic());
     }
-    for (DeadLetter letter : shard.oldestDeadLetters()) {
+    for (DeadLetter letter : shard.deadLetters().oldest()) {
       try {
         appender
             .append(number, letter.offset(), letter.why(), letter.bytes())
@@ -97,7 +97,7 @@ final class DeadLetterLoop implements AutoCloseable {
         appender = null;
         throw e;
       }
-      shard.deadLetterCopied(letter.offset());
+      shard.deadLetters().copied(letter.offset());
       log.warn(
           "an undecodable record was copied to the dead-letter topic: shard={} offset={}"
               + " why=\"{}\"",

@@ -115,7 +115,7 @@ final class NamespaceGate {
   /** Returns the replica if it {@link #isComplete}, and otherwise fails with REPLICA_BEHIND. */
   Replica complete(Replica replica, int namespaceId) {
     if (!isComplete(replica, namespaceId)) {
-      replica.checkWhole();
+      ReplicaReadiness.checkWhole(replica);
       throw new ByssusException(
           ErrorCode.REPLICA_BEHIND,
           "the replica of shard %d has not applied the end of the bulk load of namespace %d"

@@ -51,7 +51,7 @@ final class ReadViews {
    *     SHARD_NOT_HERE if it is being opened or built, or has not caught up for a SESSION read
    */
   static void checkReadable(Replica replica, ShardView view) {
-    replica.checkWhole();
+    ReplicaReadiness.checkWhole(replica);
     Optional<String> reason = replica.haltReason();
     if (reason.isPresent() && !view.getAllowHalted()) {
       throw new ByssusException(
@@ -60,7 +60,7 @@ final class ReadViews {
     }
     // The stronger levels wait for a barrier instead.
     if (view.getConsistency() == Consistency.SESSION) {
-      replica.checkCaughtUp();
+      ReplicaReadiness.checkCaughtUp(replica);
     }
   }
 

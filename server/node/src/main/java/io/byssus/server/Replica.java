@@ -201,57 +201,14 @@ final class Replica implements ReplayTarget {
     return shard != null && logEnd.isWhole() && !halt.isDamage();
   }
 
-  /**
-   * That the replica may answer reads.
-   *
-   * @throws ByssusException where it is not open, or is being built
-   */
-  void checkWhole() {
-    open();
-    if (isWhole()) {
-      return;
-    }
-    if (halt.isDamage()) {
-      throw halt.error(number);
-    }
-    Optional<String> why = haltReason();
-    if (why.isPresent()) {
-      throw new ByssusException(
-          ErrorCode.REPLICA_HALTED,
-          "the replica of shard " + number + " halted before it was fully built: " + why.get());
-    }
-    throw new ByssusException(
-        ErrorCode.SHARD_NOT_HERE,
-        "the replica of shard "
-            + number
-            + " is being built and serves reads once it has caught up: "
-            + backlog());
-  }
-
   /** Whether the replica has been at the log's end since it was opened. */
   boolean hasCaughtUp() {
     return isWhole() && logEnd.seenAtEnd();
   }
 
-  /**
-   * Checks that a {@linkplain #checkWhole whole} replica {@link #hasCaughtUp}.
-   *
-   * @throws ByssusException REPLICA_HALTED or SHARD_NOT_HERE
-   */
-  void checkCaughtUp() {
-    if (logEnd.seenAtEnd()) {
-      return;
-    }
-    Optional<String> halted = haltReason();
-    throw new ByssusException(
-        halted.isPresent() ? ErrorCode.REPLICA_HALTED : ErrorCode.SHARD_NOT_HERE,
-        "the replica of shard %d has not caught up since it was reopened, so it serves only reads that request the level EVENTUAL: %s"
-            .formatted(number, halted.orElseGet(this::backlog)));
-  }
-
-  private String backlog() {
-    long left = logEnd.lagRecords();
-    return left == 0 ? "the log end is not known yet" : left + " records to go";
+  /** Whether the open replica has reached the log's end, even if it was damaged afterwards. */
+  boolean seenAtEnd() {
+    return logEnd.seenAtEnd();
   }
 
   /** The shard, where it is open. */

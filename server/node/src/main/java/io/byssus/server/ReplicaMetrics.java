@@ -72,7 +72,7 @@ final class ReplicaMetrics {
     added.gauge(
         "byssus.replica.dead.letters",
         "Undecodable records waiting to be copied to the dead-letter topic",
-        () -> replica.shardIfOpen().map(Shard::deadLetters).orElse(0));
+        () -> replica.shardIfOpen().map(shard -> shard.deadLetters().size()).orElse(0));
     countApplied(added, replica, "write", ApplyCounts::writes);
     countApplied(added, replica, "duplicate", ApplyCounts::duplicates);
     countApplied(added, replica, "below-floor", ApplyCounts::belowFloor);

@@ -128,7 +128,8 @@ class ReplicaTest {
     replica.halted(HaltReason.STORAGE_FAILED, "the shard must be reopened");
     assertEquals("FILE_DAMAGED: CURRENT is missing", replica.report().getHaltReason());
     assertTrue(replica.report().getBuilding(), "readers must not use it as a last resort");
-    ByssusException refusal = assertThrows(ByssusException.class, replica::checkWhole);
+    ByssusException refusal =
+        assertThrows(ByssusException.class, () -> ReplicaReadiness.checkWhole(replica));
     assertEquals(ErrorCode.REPLICA_HALTED, refusal.code());
     assertTrue(refusal.getMessage().endsWith("CURRENT is missing"), refusal.getMessage());
   }
@@ -187,13 +188,14 @@ class ReplicaTest {
     restartAfter(Duration.ofSeconds(5));
     assertBeingBuilt();
     replica.logEnd(1, nanos.get());
-    replica.checkWhole();
+    ReplicaReadiness.checkWhole(replica);
     assertFalse(replica.report().getBuilding());
   }
 
   private void assertBeingBuilt() {
     assertEquals(
-        ErrorCode.SHARD_NOT_HERE, assertThrows(ByssusException.class, replica::checkWhole).code());
+        ErrorCode.SHARD_NOT_HERE,
+        assertThrows(ByssusException.class, () -> ReplicaReadiness.checkWhole(replica)).code());
   }
 
   @Test
@@ -202,7 +204,8 @@ class ReplicaTest {
     applyStart();
     replica.halted(HaltReason.NEWER_FORMAT, "offset 1");
     assertEquals(
-        ErrorCode.REPLICA_HALTED, assertThrows(ByssusException.class, replica::checkWhole).code());
+        ErrorCode.REPLICA_HALTED,
+        assertThrows(ByssusException.class, () -> ReplicaReadiness.checkWhole(replica)).code());
   }
 
   @Test
@@ -214,7 +217,7 @@ class ReplicaTest {
     assertEquals(400, replica.ageMillis());
     restartAfter(Duration.ofMinutes(10));
     pass(Duration.ofSeconds(2));
-    replica.checkWhole();
+    ReplicaReadiness.checkWhole(replica);
     assertEquals(602_400, replica.ageMillis());
     assertEquals(602_400, replica.context(0, replica.atEndNanos()).getAgeMs());
     assertEquals(2_000, replica.report().getBehindMs());

@@ -325,7 +325,7 @@ public final class NodeStorage implements AutoCloseable {
       for (Shard shard : List.copyOf(expiring)) {
         expiring.remove(shard);
         try {
-          more |= shard.removeEnded(ShardApplier.REMOVAL_NANOS);
+          more |= shard.removeEnded(ExpiryRemover.REMOVAL_NANOS);
           changed(shard);
         } catch (RuntimeException e) {
           log.error("Failed to remove expired records", e);

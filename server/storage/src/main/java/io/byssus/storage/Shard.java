@@ -172,7 +172,7 @@ public final class Shard implements AutoCloseable {
         store.files().written(next);
       } while (halt.isEmpty() && (applier.holdsEntry() || rest.hasNext()));
       if (node.removing()) {
-        applier.removeEndedInStep(System.nanoTime() - beginNanos);
+        applier.remover().removeEndedInStep(System.nanoTime() - beginNanos);
       }
       whole = true;
       if (halt.isPresent()) {
@@ -203,7 +203,7 @@ public final class Shard implements AutoCloseable {
         return false;
       }
       try {
-        return !spoiled && applier.removeEnded(nanos) && !changing.hasQueuedThreads();
+        return !spoiled && applier.remover().removeEnded(nanos) && !changing.hasQueuedThreads();
       } finally {
         changing.unlock();
       }
@@ -327,22 +327,9 @@ public final class Shard implements AutoCloseable {
     return uses.during(() -> OutcomeReader.isKept(store, writerKeys, stamp, clockMillis()));
   }
 
-  /** How many undecodable records wait to be copied to the dead-letter topic. */
-  public int deadLetters() {
-    return deadLetters.size();
-  }
-
-  /** The oldest undecodable records that wait to be copied: a hundred or 8 MiB at the most. */
-  public List<DeadLetter> oldestDeadLetters() {
-    return uses.during(deadLetters::oldest);
-  }
-
-  /**
-   * Forgets an undecodable record: it has been copied. Takes effect on disk with the next entries
-   * applied.
-   */
-  public void deadLetterCopied(long offset) {
-    deadLetters.copied(offset);
+  /** The undecodable records that wait to be copied to the dead-letter topic. */
+  public ShardDeadLetters deadLetters() {
+    return new ShardDeadLetters(deadLetters, uses);
   }
 
   /** What was applied since the shard was opened. */

@@ -21,7 +21,8 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * The only code that changes a shard: turns log entries into the changes they stand for.
+ * With its {@link ExpiryRemover}, the only code that changes a shard: turns log entries into the
+ * changes they stand for.
  *
  * <p>What an entry does depends on the entry and on the entries before it, and on nothing else: no
  * clock, no configuration, no chance. So two replicas that have applied the same entries hold the
@@ -33,14 +34,6 @@ import java.util.Set;
  * nothing in it.
  */
 final class ShardApplier {
-  /** Of what has ended, so many are removed in one batch, and for so long. */
-  private static final int REMOVED_AT_ONCE = 500;
-
-  static final long REMOVAL_NANOS = 3_000_000;
-
-  /** For so long at least something is removed where something was applied. */
-  private static final long LEAST_REMOVAL_NANOS = 200_000;
-
   /** Expiry makes a few log records write many changes, so a batch ends at this size. */
   private static final int MAX_BATCH_BYTES = 16 << 20;
 
@@ -54,6 +47,7 @@ final class ShardApplier {
   private final KeyedOutcomes keyed;
   private final ExpiryIndex expiry;
   private final RecordTable records;
+  private final ExpiryRemover remover;
   private final ChangeTable changes;
   private final WriteApplier writeApplier;
   private final LoadApplier loads;
@@ -75,7 +69,6 @@ final class ShardApplier {
   private long undecodable;
   private long failed;
   private long dropped;
-  private long removed;
   private long other;
   private long extraWrites;
 
@@ -96,6 +89,7 @@ final class ShardApplier {
     this.keyed = new KeyedOutcomes(store, batch);
     this.expiry = new ExpiryIndex(store);
     this.records = new RecordTable(batch, expiry);
+    this.remover = new ExpiryRemover(store, batch, expiry, records, () -> clockMillis);
     this.changes = new ChangeTable(store, batch, expiry);
     this.writeApplier = new WriteApplier(namespaces, records, bounds, changes, batch);
     writers.load(store);
@@ -130,47 +124,8 @@ final class ShardApplier {
     changes.committed();
   }
 
-  /**
-   * {@link #removeEnded} behind a commit, for as long as applying took: so removal keeps step with
-   * the writes that bring what has to be removed later, and applying takes twice as long at the
-   * most.
-   */
-  void removeEndedInStep(long appliedNanos) {
-    long until = System.nanoTime() + Math.max(LEAST_REMOVAL_NANOS, appliedNanos);
-    long left = until - System.nanoTime();
-    while (expiry.hasBacklog() && left > 0) {
-      removeEnded(left);
-      left = until - System.nanoTime();
-    }
-  }
-
-  /**
-   * Takes some of what has ended by the shard clock off the disk; between commits. Changes nothing
-   * that anybody can see: to every decision, read and digest it has been gone since the clock
-   * passed.
-   *
-   * @param nanos the time after which it stops
-   * @return whether there is more
-   */
-  boolean removeEnded(long nanos) {
-    int taken =
-        expiry.takeDue(
-            clockMillis,
-            REMOVED_AT_ONCE,
-            System.nanoTime() + nanos,
-            batch,
-            (key, dueMillis) -> {
-              RecordState stored = records.read(key);
-              if (stored.dueMillis() == dueMillis) {
-                records.writeDue(key, stored, stored.at(clockMillis));
-              }
-            });
-    if (taken > 0) {
-      batch.write();
-      store.removed(taken);
-      removed += taken;
-    }
-    return expiry.hasBacklog();
+  ExpiryRemover remover() {
+    return remover;
   }
 
   /** When what of the shard ends. */
@@ -397,7 +352,7 @@ final class ShardApplier {
         dropped,
         undecodable,
         other,
-        removed,
+        remover.removed(),
         extraWrites);
   }
 }

@@ -102,7 +102,7 @@ class ChangeModelTest {
       int from = (int) disturbed.nextOffset();
       disturbed.apply(log.subList(from, Math.min(log.size(), from + 1 + random.nextInt(4))));
       if (random.nextBoolean()) {
-        disturbed.removeEnded(ShardApplier.REMOVAL_NANOS);
+        disturbed.removeEnded(ExpiryRemover.REMOVAL_NANOS);
       }
       switch (disturbed.nextOffset() == log.size() ? -1 : random.nextInt(60)) {
         case 0, 1 -> disturbed.flush();

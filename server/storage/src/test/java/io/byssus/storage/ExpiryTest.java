@@ -129,7 +129,7 @@ class ExpiryTest {
       shard.tick(10);
       long before = shard.digest();
       int remembered = shard.remembered();
-      shard.shard().removeEnded(ShardApplier.REMOVAL_NANOS);
+      shard.shard().removeEnded(ExpiryRemover.REMOVAL_NANOS);
       assertEquals(before, shard.digest());
       assertEquals(remembered, shard.remembered());
     }
@@ -162,13 +162,13 @@ class ExpiryTest {
     }
     shard.replay();
     shard.tick(100);
-    assertTrue(shard.shard().removeEnded(ShardApplier.REMOVAL_NANOS));
+    assertTrue(shard.shard().removeEnded(ExpiryRemover.REMOVAL_NANOS));
     long removed = shard.shard().counts().removed();
     assertTrue(removed > 0 && removed <= 500, () -> "removed at once: " + removed);
     shard.restart();
     shard.removeAllEnded();
     assertEquals(records - removed, shard.shard().counts().removed());
-    assertFalse(shard.shard().removeEnded(ShardApplier.REMOVAL_NANOS));
+    assertFalse(shard.shard().removeEnded(ExpiryRemover.REMOVAL_NANOS));
   }
 
   @Test

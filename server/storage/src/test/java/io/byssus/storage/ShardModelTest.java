@@ -135,7 +135,7 @@ class ShardModelTest {
               .ifPresent(record -> model.apply(record, entry.offset(), entry.appendTimeMillis()));
         }
         if (random.nextInt(3) == 0) {
-          shard.removeEnded(ShardApplier.REMOVAL_NANOS);
+          shard.removeEnded(ExpiryRemover.REMOVAL_NANOS);
         }
         if (to == modelled) {
           check(to);

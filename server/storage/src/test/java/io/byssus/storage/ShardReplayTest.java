@@ -80,18 +80,18 @@ class ShardReplayTest {
     replay();
     assertEquals("after", value("user", ""));
     assertEquals(3, shard.counts().undecodable());
-    assertEquals(3, shard.deadLetters());
-    DeadLetter letter = shard.oldestDeadLetters().get(0);
+    assertEquals(3, shard.deadLetters().size());
+    DeadLetter letter = shard.deadLetters().oldest().get(0);
     assertEquals(bad, letter.offset());
     assertArrayEquals("\u0007 not a record".getBytes(StandardCharsets.UTF_8), letter.bytes());
     assertFalse(letter.why().isEmpty());
 
-    shard.deadLetterCopied(bad);
-    assertEquals(2, shard.oldestDeadLetters().size());
+    shard.deadLetters().copied(bad);
+    assertEquals(2, shard.deadLetters().oldest().size());
     log.put(stamp(1, 3, 1, SOON), "user", "more");
     replay();
     restart();
-    assertEquals(2, shard.deadLetters());
+    assertEquals(2, shard.deadLetters().size());
   }
 
   @Test

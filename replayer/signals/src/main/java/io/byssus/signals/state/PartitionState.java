@@ -1,12 +1,10 @@
 package io.byssus.signals.state;
 
 import io.byssus.model.XxHash64;
-import io.byssus.replayer.streams.Encoder;
 import io.byssus.replayer.streams.Keys;
 import io.byssus.replayer.streams.SortedStore;
 import io.byssus.replayer.streams.Timers;
 import io.byssus.signals.spec.SignalKey;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
@@ -28,9 +26,6 @@ public final class PartitionState {
   /** No UTF-8 text, and so no key of a {@link LegacyRow}, begins with this byte or a later one. */
   private static final byte[] AFTER_ROWS = {(byte) 0xFD};
 
-  /** While it exists, all keys are scrubbed; holds the next key, and whether to start again. */
-  private static final byte[] SCRUB = {(byte) 0xFE};
-
   /** Holds {@link #deferredMs} until the timers up to that time have fired. */
   private static final byte[] DEFERRED = {(byte) 0xFE, 1};
 
@@ -45,6 +40,7 @@ public final class PartitionState {
   private final int partition;
   private final PartitionStore store;
   private final Timers timers;
+  private final Scrub scrub;
   private final BiConsumer<String, Step> output;
   private final Map<String, JoinedValue.Scan> scans = new HashMap<>();
 
@@ -57,7 +53,6 @@ public final class PartitionState {
   /** Whether the current or last pass leaves the rows in place. */
   private boolean passKeepsRows;
 
-  private boolean scrubbing;
   private long deferredMs;
 
   /** Null unless {@link #await} was called and the work is not yet reported as done. */
@@ -91,10 +86,10 @@ public final class PartitionState {
     this.timers = new Timers(timers);
     this.output = output;
     this.passKeepsRows = environment.keepsRows();
-    this.scrubbing = store.get(SCRUB) != null;
+    this.scrub = new Scrub(store);
     byte[] deferred = store.get(DEFERRED);
     this.deferredMs = deferred == null ? Long.MIN_VALUE : Keys.number(deferred);
-    if (firstKey(nextRow, AFTER_ROWS) == null) {
+    if (store.firstKey(nextRow, AFTER_ROWS) == null) {
       endPass();
     }
   }
@@ -186,14 +181,15 @@ public final class PartitionState {
     if (rules.isKeyedByUser()) {
       new Update(key, timestampMs).commitOrDelete();
     } else {
-      byte[] next = scrubbing ? Encoder.getBytes(ByteBuffer.wrap(store.get(SCRUB))) : null;
-      saveScrub(scrubbing ? next : KeyState.PREFIX, scrubbing);
+      scrub.request();
     }
   }
 
   /** Whether {@link #work} has something to do without the partition's time advancing. */
   public boolean isBehind() {
-    return scrubbing || isConverting() || timers.firstMs() <= Math.max(Step.AT_ONCE, time());
+    return scrub.isRunning()
+        || isConverting()
+        || timers.firstMs() <= Math.max(Step.AT_ONCE, time());
   }
 
   /** When {@link #work} is needed if it is not behind; {@link Step#NEVER} if not at all. */
@@ -203,7 +199,7 @@ public final class PartitionState {
 
   /** The time before which it has no work that can change a result; 0 if it has some now. */
   public long pendingMs() {
-    return scrubbing || isConverting() ? Step.AT_ONCE : timers.firstMs();
+    return scrub.isRunning() || isConverting() ? Step.AT_ONCE : timers.firstMs();
   }
 
   /** Fires timers and continues pending work, at least one step of each and then while it may. */
@@ -220,10 +216,14 @@ public final class PartitionState {
       if (isConverting()) {
         convertNextRow(systemTimeMs);
       }
-      if (scrubbing) {
-        scrubNextKeys(systemTimeMs, mayContinue);
+      if (scrub.isRunning()
+          && scrub.advance(key -> scrubKey(key, systemTimeMs), mayContinue)
+          && awaited != null) {
+        awaited.scrubbed();
       }
-    } while ((scrubbing || isConverting() || timers.firstMs() <= Math.max(Step.AT_ONCE, nowMs))
+    } while ((scrub.isRunning()
+            || isConverting()
+            || timers.firstMs() <= Math.max(Step.AT_ONCE, nowMs))
         && mayContinue.getAsBoolean());
     if (deferredMs != Long.MIN_VALUE && timers.firstMs() > deferredMs) {
       deferredMs = Long.MIN_VALUE;
@@ -238,7 +238,7 @@ public final class PartitionState {
 
   /** Returns the time passed to {@link #await}, once, if that work is done. */
   public OptionalLong pollAwaited() {
-    if (awaited == null || isConverting() || !awaited.isDone(scrubbing)) {
+    if (awaited == null || isConverting() || !awaited.isDone(scrub.isRunning())) {
       return OptionalLong.empty();
     }
     long timeMs = awaited.timeMs();
@@ -274,7 +274,7 @@ public final class PartitionState {
   }
 
   private void convertNextRow(long systemTimeMs) {
-    byte[] key = firstKey(nextRow, AFTER_ROWS);
+    byte[] key = store.firstKey(nextRow, AFTER_ROWS);
     if (key == null) {
       endPass();
     } else {
@@ -288,35 +288,10 @@ public final class PartitionState {
     hasRows = passKeepsRows;
   }
 
-  private void scrubNextKeys(long systemTimeMs, BooleanSupplier mayContinue) {
-    ByteBuffer saved = ByteBuffer.wrap(store.get(SCRUB));
-    byte[] next = Encoder.getBytes(saved);
-    do {
-      byte[] found = firstKey(next, null);
-      if (found == null) {
-        if (awaited != null) {
-          awaited.scrubbed();
-        }
-        saveScrub(saved.get() == 1 ? KeyState.PREFIX : null, false);
-        return;
-      }
-      byte[] key = KeyState.keyOf(found);
-      Update update = new Update(key, systemTimeMs);
-      rules.scrub(update.state, update.step);
-      update.commitOrDelete();
-      next = Keys.afterPrefix(KeyState.headKey(key));
-    } while (mayContinue.getAsBoolean());
-    saveScrub(next, saved.get() == 1);
-  }
-
-  private void saveScrub(byte[] next, boolean again) {
-    scrubbing = next != null;
-    store.put(
-        SCRUB, scrubbing ? new Encoder().putBytes(next).putByte(again ? 1 : 0).toBytes() : null);
-  }
-
-  private byte[] firstKey(byte[] from, byte[] to) {
-    return store.scan(from, to, false, entries -> entries.hasNext() ? entries.next().key : null);
+  private void scrubKey(byte[] key, long systemTimeMs) {
+    Update update = new Update(key, systemTimeMs);
+    rules.scrub(update.state, update.step);
+    update.commitOrDelete();
   }
 
   private long time() {

@@ -120,4 +120,9 @@ public final class PartitionStore implements SortedStore {
     writes.clear();
     bufferedBytes = 0;
   }
+
+  /** The first key in a range; null if there is none. */
+  byte[] firstKey(byte[] from, byte[] to) {
+    return scan(from, to, false, entries -> entries.hasNext() ? entries.next().key : null);
+  }
 }
