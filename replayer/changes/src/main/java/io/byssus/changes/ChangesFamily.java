@@ -22,7 +22,6 @@ import io.byssus.sinks.SinkNames;
 import io.byssus.sinks.SinkSpec;
 import io.byssus.sinks.TargetSpec;
 import io.byssus.sinks.kind.SinkKind;
-import io.byssus.sinks.namespaces.NamespacesSpec;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableName;
@@ -128,9 +127,7 @@ public final class ChangesFamily implements TableFamily {
       TableGeneration generation, FlowContext context) {
     var sink =
         new SinkNames(context.clusterName(), generation.definition().name(), generation.number());
-    return target(generation.spec()) instanceof NamespacesSpec
-        ? Optional.of(sink::namespace)
-        : Optional.empty();
+    return target(generation.spec()).hasMirrors() ? Optional.of(sink::namespace) : Optional.empty();
   }
 
   @Override

@@ -77,6 +77,11 @@ public interface RowTargetSpec extends TargetSpec {
   }
 
   @Override
+  default boolean hasMirrors() {
+    return false;
+  }
+
+  @Override
   default boolean hasTable() {
     return false;
   }

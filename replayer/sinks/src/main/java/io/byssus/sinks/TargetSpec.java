@@ -54,6 +54,9 @@ public interface TargetSpec {
   /** Whether the sink produces the table {@code Sink/NAME}. */
   boolean hasTable();
 
+  /** Whether it copies each table into the namespace that {@link SinkNames#namespace} names. */
+  boolean hasMirrors();
+
   /** Whether the target acts on each change, as opposed to storing each row's latest state. */
   boolean needsEveryChange();
 

@@ -2,9 +2,7 @@ package io.byssus.systemtests.console;
 
 import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.fail;
 
 import io.byssus.client.ByssusClient;
 import io.byssus.client.Key;
@@ -13,10 +11,8 @@ import io.byssus.mariadb.EmbeddedMariaDb;
 import io.byssus.systemtests.OversizedRecords;
 import io.byssus.systemtests.TestCluster;
 import java.nio.file.Files;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -62,35 +58,13 @@ final class PipelinePagesTest {
         document:
           label: "%s"
       """;
-  private static final String TOTALS =
-      """
-      apiVersion: byssus/v1
-      kind: Aggregate
-      metadata: {name: paid}
-      spec:
-        from: shop
-        table: shop.orders
-        by: row.id
-        values: [{name: total, compute: sum, of: row.amount}]
-        partitions: 1
-      ---
-      apiVersion: byssus/v1
-      kind: View
-      metadata: {name: shares}
-      spec:
-        from: shop
-        table: shop.orders
-        joins: [{name: paid, one: Aggregate/paid, by: id}]
-        document: {share: "row.paid == null ? 0 : 100 / int(row.paid.total)"}
-        indexes: [{name: shares, by: share}]
-        partitions: 1
-      """;
 
   @RegisterExtension static final Browser BROWSER = new Browser();
   @AutoClose private static TestCluster cluster;
   @AutoClose private static EmbeddedMariaDb database;
   @AutoClose private static ByssusClient client;
   private static String pipelines;
+  private static ReadConditions reads;
 
   @BeforeAll
   static void applyDefinitions() throws Exception {
@@ -131,6 +105,7 @@ final class PipelinePagesTest {
                 + VIEW.formatted("notes", "orders", "row.note"));
     BROWSER.open(pipelines);
     BROWSER.awaitCount(".node.ok", 3);
+    reads = new ReadConditions(BROWSER, client, database, pipelines);
   }
 
   @Test
@@ -276,67 +251,13 @@ final class PipelinePagesTest {
   @Test
   @Order(7)
   void everyReadShowsAPauseUntilItsResultIsCurrentAndErrorValuesAreErrors() {
-    database.execute("ALTER TABLE shop.orders ADD amount INT NOT NULL DEFAULT 10");
-    client.definitions().apply(TOTALS);
-    BROWSER.open(pipelines);
-    BROWSER.awaitText(".node", "shares", "Serving");
-    awaitRead("shares?key=1", ".record", "at most", "\"share\": 10");
-
-    client.definitions().pause("Aggregate", "paid");
-    BROWSER.open(pipelines + "/Aggregate/paid");
-    BROWSER.awaitText("[aria-label=Parts] tr", "replayer-1", "DEFINITION_PAUSED");
-    database.execute("UPDATE shop.orders SET amount = id - 2");
-    awaitRead("shares?key=1", ".record", "Paused", "paid", "\"share\": 10");
-    BROWSER.screenshot("data-paused");
-    awaitRead("shares?key=404", ".record", "Paused", "No record has this key");
-    awaitRead("shares?scan=404", ".card", "Paused", "No records match");
-    BROWSER.open(pipelines.replace("pipelines", "data/shares?tab=find&index=shares&by=404"));
-    BROWSER.awaitText(".card", "Paused", "No documents match");
-    BROWSER.open(pipelines.replace("pipelines", "users/1"));
-    BROWSER.awaitText(".card", "Paused", "\"total\": 10");
-    // Results that are less than 15 s old count as current.
-    BROWSER.await(
-        () -> {
-          String age = BROWSER.texts(".condition p").toString();
-          assertTrue(age.matches(".*at most ((1[6-9]|[2-6]\\d)(\\.\\d)? s|\\d+ min).*"), age);
-        });
-
-    client.definitions().resume("Aggregate", "paid");
-    BROWSER.open(pipelines.replace("pipelines", "data/shares?key=1"));
-    List<String> unmarked = new ArrayList<>();
-    BROWSER.await(
-        () -> {
-          BROWSER.click(".record", "Refresh");
-          unmarked.addAll(BROWSER.texts(".record:not(:has(.condition .notice)) .value pre"));
-          assertFalse(unmarked.isEmpty());
-        });
-    assertTrue(unmarked.getFirst().contains("\"share\": -100"), unmarked::toString);
-
-    awaitRead("shares?key=2", ".record .notice.bad", "could not be computed", "share");
-    awaitRead("shares?scan=2", "[aria-label=Records] .badge", "Error");
-    BROWSER.screenshot("data-error-value");
-    database.execute("UPDATE shop.orders SET amount = 10");
+    reads.assertPauseAndErrorValuesShown();
   }
 
   @Test
   @Order(8)
   void aRenamedColumnIsAProblemOnEveryPage() {
-    awaitRead("shares?key=1", ".record", "\"share\": 10");
-    database.execute("ALTER TABLE shop.orders RENAME COLUMN amount TO gross");
-    BROWSER.open(pipelines.replace("pipelines", "cluster"));
-    BROWSER.awaitText("[aria-label=Pipelines] tr", "paid", "Aggregate", "Held", "amount");
-    BROWSER.screenshot("overview-held");
-    BROWSER.open(pipelines + "?view=table&show=problems");
-    BROWSER.awaitText("[aria-label=Definitions] tr", "paid", "Aggregate", "Held");
-    BROWSER.awaitNoText("[aria-label=Definitions] td:first-child", "notes");
-    awaitRead("paid", ".condition", "Column missing", "amount");
-    BROWSER.awaitText(".page-header", "Aggregate paid", "Held");
-    awaitRead("shares?key=1", ".record", "Column missing", "\"share\": 10");
-    BROWSER.open(pipelines.replace("pipelines", "users/1"));
-    BROWSER.awaitText(".card", "Column missing", "\"total\": 10");
-
-    database.execute("ALTER TABLE shop.orders RENAME COLUMN gross TO amount");
-    BROWSER.awaitCount(".condition .notice", 0);
+    reads.assertRenamedColumnShown();
   }
 
   @Test
@@ -368,24 +289,11 @@ final class PipelinePagesTest {
     BROWSER.click("tbody", "notes");
     BROWSER.awaitText(".notice", "Stale because of ChangeSource shop", "database");
     BROWSER.screenshot("definition-stale");
-    awaitRead("notes", ".condition .notice", "Behind", "shop");
+    reads.awaitRead("notes", ".condition .notice", "Behind", "shop");
     BROWSER.awaitText(".page-header", "View notes", "Stale");
     BROWSER.open(overview);
     BROWSER.awaitText(".health", "at risk", "ChangeSource shop is failing", "database");
     client.status().health().findings().forEach(System.out::println);
-  }
-
-  /** Refreshes a Data page until it has a text. */
-  private static void awaitRead(String path, String selector, String... parts) {
-    BROWSER.open(pipelines.replace("pipelines", "data/" + path));
-    BROWSER.await(
-        () -> {
-          List<String> texts = BROWSER.texts(selector);
-          if (texts.stream().noneMatch(text -> Stream.of(parts).allMatch(text::contains))) {
-            BROWSER.click("Refresh");
-            fail("no " + selector + " contains " + List.of(parts) + ": " + texts);
-          }
-        });
   }
 
   @Test

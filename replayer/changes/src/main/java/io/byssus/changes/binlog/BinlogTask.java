@@ -45,7 +45,6 @@ import io.debezium.pipeline.signal.SignalProcessor;
 import io.debezium.pipeline.spi.Offsets;
 import io.debezium.relational.CustomConverterRegistry;
 import io.debezium.relational.TableId;
-import io.debezium.relational.history.HistoryRecordComparator;
 import io.debezium.schema.SchemaFactory;
 import io.debezium.snapshot.SnapshotterService;
 import io.debezium.spi.snapshot.Snapshotter;
@@ -91,27 +90,7 @@ final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetC
 
   @Override
   public CdcSourceTaskContext<? extends CommonConnectorConfig> preStart(Configuration settings) {
-    Configuration withHiding =
-        settings
-            .edit()
-            .apply(
-                builder -> BinlogSettings.hidingInAnyCase(settings.asMap()).forEach(builder::with))
-            .build();
-    config =
-        new MariaDbConnectorConfig(withHiding) {
-          private final SelectedTables tables =
-              new SelectedTables(settings, super.getTableFilters());
-
-          @Override
-          public SelectedTables getTableFilters() {
-            return tables;
-          }
-
-          @Override
-          public HistoryRecordComparator getHistoryRecordComparator() {
-            return historyOrder;
-          }
-        };
+    config = BinlogConfig.of(settings, () -> historyOrder);
     taskContext = new MariaDbTaskContext(settings, config);
     return taskContext;
   }

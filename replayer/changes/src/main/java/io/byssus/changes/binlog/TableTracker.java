@@ -47,6 +47,7 @@ final class TableTracker {
 
   private final ExactSchema schema;
   private final Supplier<ExactConnection> connections;
+  private final TableNames names;
   private final LookAhead lookAhead;
   private final ChangeOutput out;
   private final Set<TableId> rechecks;
@@ -79,6 +80,7 @@ final class TableTracker {
       Set<TableId> unknownCascades) {
     this.schema = schema;
     this.connections = connections;
+    this.names = new TableNames(schema, connections);
     this.lookAhead = lookAhead;
     this.out = out;
     this.rechecks = rechecks;
@@ -91,7 +93,7 @@ final class TableTracker {
       filter = connection.state().binlogFilter();
     }
     Set<TableId> all = new LinkedHashSet<>(schema.tableIds());
-    list().stream().filter(schema::isSelected).forEach(all::add);
+    names.list().stream().filter(schema::isSelected).forEach(all::add);
     for (TableId id : all) {
       if (!filter.logs(id.catalog())) {
         // Also if it is unknown: the history may define it just after this offset.
@@ -135,7 +137,7 @@ final class TableTracker {
   void apply(LoggedStatement statement, BinlogPosition end) throws InterruptedException {
     switch (statement.kind()) {
       case TRUNCATE -> {
-        for (TableId id : captured(statement)) {
+        for (TableId id : names.captured(statement)) {
           out.truncated(id, statement.excerpt());
         }
       }
@@ -242,7 +244,7 @@ final class TableTracker {
     if (statement.onlyCreates() && known(statement.tables().get(0)).isPresent()) {
       return;
     }
-    Set<TableId> tables = captured(statement);
+    Set<TableId> tables = names.captured(statement);
     List<TableId> parents =
         cascades.parents().stream()
             .filter(p -> statement.affects(p, schema.ignoresCase()))
@@ -324,28 +326,9 @@ final class TableTracker {
     out.notice(Kind.ALTERED, id, reason);
   }
 
-  /** The captured tables that a statement affects. */
-  private Set<TableId> captured(LoggedStatement statement) {
-    Set<TableId> tables = new LinkedHashSet<>();
-    statement.tables().stream().filter(schema::isSelected).map(this::spelled).forEach(tables::add);
-    schema.tableIds().stream()
-        .filter(id -> statement.affects(id, schema.ignoresCase()))
-        .forEach(tables::add);
-    return tables;
-  }
-
   /** Returns a name in the letter case in which the server stores it. */
   TableId spelled(TableId id) {
-    if (!schema.ignoresCase()) {
-      return id;
-    }
-    Predicate<TableId> same = other -> other.toString().equalsIgnoreCase(id.toString());
-    Optional<TableId> found = schema.tableIds().stream().filter(same).findFirst();
-    try {
-      return found.isPresent() ? found.get() : list().stream().filter(same).findFirst().orElse(id);
-    } catch (SQLException e) {
-      throw new IllegalStateException("the list of tables cannot be read", e);
-    }
+    return names.spelled(id);
   }
 
   private void set(TableId id, Optional<Table> definition) throws InterruptedException {
@@ -358,13 +341,6 @@ final class TableTracker {
     if (table.isPresent() || known(id).isPresent()) {
       version++;
       schema.define(id, table, out.partition(), out.nextOffset());
-    }
-  }
-
-  private List<TableId> list() throws SQLException {
-    try (ExactConnection connection = connections.get();
-        Statement session = connection.connection().createStatement()) {
-      return Catalog.tables(session);
     }
   }
 

@@ -194,4 +194,12 @@ record ColumnHistory(
   Map<String, ?> toOffset() {
     return CompressedJson.offset(FIELD, this);
   }
+
+  static Columns lower(Columns columns) {
+    return new Columns(columns.id(), columns.names().stream().map(ColumnHistory::lower).toList());
+  }
+
+  static String lower(String text) {
+    return text.toLowerCase(Locale.ROOT);
+  }
 }

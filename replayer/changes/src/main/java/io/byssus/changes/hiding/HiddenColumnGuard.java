@@ -1,5 +1,7 @@
 package io.byssus.changes.hiding;
 
+import static io.byssus.changes.hiding.ColumnHistory.lower;
+
 import io.byssus.changes.database.ColumnNotice;
 import io.byssus.changes.database.ColumnNotice.Columns;
 import io.byssus.changes.hiding.ColumnHistory.Table;
@@ -11,7 +13,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -389,14 +390,5 @@ public final class HiddenColumnGuard {
     return Optional.of(
         new ColumnHistory(selection.tables(), origins, exposed, List.copyOf(tables.values()))
             .toOffset());
-  }
-
-  private static Columns lower(Columns columns) {
-    return new Columns(
-        columns.id(), columns.names().stream().map(HiddenColumnGuard::lower).toList());
-  }
-
-  private static String lower(String text) {
-    return text.toLowerCase(Locale.ROOT);
   }
 }

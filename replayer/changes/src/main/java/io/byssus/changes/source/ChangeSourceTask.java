@@ -16,8 +16,6 @@ import io.byssus.changes.source.RequestReader.Read;
 import io.byssus.changes.source.TopicRecords.Position;
 import io.byssus.runtime.Await;
 import io.byssus.runtime.FaultPoint;
-import io.byssus.runtime.kafka.KafkaClients;
-import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.Probe;
 import io.byssus.tables.TableName;
 import io.debezium.DebeziumException;
@@ -55,16 +53,15 @@ public final class ChangeSourceTask extends SourceTask {
 
   private final IdlePolls idle = new IdlePolls();
   private final LatePositions positions = new LatePositions();
+  private final SourceClients clients = new SourceClients();
   private Map<String, String> config;
   private CaptureStatus status;
   private TableTopics topics;
-  private TopicKeyIndex published;
   private TopicRecords out;
   private Database server;
   private DatabaseCheck database;
   private ChangeStream changes;
   private RequestReader requests;
-  private ProbeReader probes;
   private ProbeResponder responder;
   private SelfProbes freshness;
   private CutPlanner cuts;
@@ -98,23 +95,8 @@ public final class ChangeSourceTask extends SourceTask {
     server = ChangeSourceConfig.database(config);
     String prefix = config.get(ChangeSourceConfig.TOPICS);
     status = CaptureStatus.start(prefix);
-    Map<String, Object> kafka = ChangeSourceConfig.kafka(config);
-    // The connector's configuration holds all settings of its clients.
-    var clients = new KafkaClients(String.valueOf(kafka.get("bootstrap.servers")));
-    var names = new ChangeTopics(prefix);
-    int partitions = Integer.parseInt(config.get(ChangeSourceConfig.PARTITIONS));
-    topics = TableTopics.open(clients, kafka, names, partitions);
-    if (server.keepsSchemaHistory()) {
-      topics.createSchemaHistory();
-    }
-    published =
-        new TopicKeyIndex(
-            topics,
-            settings -> {
-              Map<String, Object> all = new HashMap<>(kafka);
-              all.putAll(settings);
-              return clients.consumer(prefix + "keys", all);
-            });
+    clients.open(config, server);
+    topics = clients.topics();
     out =
         new TopicRecords(
             topics,
@@ -122,9 +104,8 @@ public final class ChangeSourceTask extends SourceTask {
             table -> holds.columns().missing(table),
             () -> ClusterClients.format(config));
     stream = ChangeStream.partition(config);
-    requests = new RequestReader(clients, kafka, topics.requests());
-    probes = new ProbeReader(clients.consumer(names.probes(), kafka), topics.probes());
-    var history = new ColumnHistoryTopic(clients, kafka, names);
+    requests = clients.requests();
+    ColumnHistoryTopic history = clients.history();
     withheld = new WithheldTables(server, stream, context.offsetStorageReader(), topics, history);
     guard = new ConnectionGuard(config, server, context, status, System::nanoTime);
     capture(Optional.empty());
@@ -191,7 +172,7 @@ public final class ChangeSourceTask extends SourceTask {
         new TableCopies(
             changes,
             topics,
-            published,
+            clients.published(),
             out,
             status,
             due,
@@ -262,7 +243,7 @@ public final class ChangeSourceTask extends SourceTask {
       stuck &= snapshots.isWaiting() && TopicRecords.changes(records) == 0;
       copies.poll(taken, at(position), records);
       cuts.end(taken, copies.missingTables(), records);
-      List<Probe> arrived = probes.poll(cuts::request);
+      List<Probe> arrived = clients.probes().poll(cuts::request);
       arrived.forEach(probe -> probe.tables().forEach(one -> due.order().prefer(one.name())));
       freshness
           .poll(responder, arrived, taken)
@@ -336,18 +317,7 @@ public final class ChangeSourceTask extends SourceTask {
     try {
       stopCapture();
     } finally {
-      if (requests != null) {
-        requests.close();
-      }
-      if (probes != null) {
-        probes.close();
-      }
-      if (published != null) {
-        published.close();
-      }
-      if (topics != null) {
-        topics.close();
-      }
+      clients.close();
     }
   }
 

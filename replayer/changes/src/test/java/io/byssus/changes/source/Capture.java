@@ -24,7 +24,6 @@ import io.byssus.tables.mysql.DatabaseConnection;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,12 +40,10 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
-import org.apache.kafka.common.metrics.PluginMetrics;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTaskContext;
-import org.apache.kafka.connect.storage.OffsetStorageReader;
 
 /**
  * Runs source tasks one after the other without Kafka Connect: their records go to Kafka, their
@@ -288,14 +285,14 @@ public final class Capture implements AutoCloseable {
 
   /** A context with the committed offsets. */
   public SourceTaskContext context() {
-    return new Context();
+    return new CaptureContext(config, positions);
   }
 
   /** One poll. */
   public List<Written> poll() throws InterruptedException {
     if (task == null) {
       task = new ChangeSourceTask();
-      task.initialize(new Context());
+      task.initialize(context());
       task.start(config);
     }
     List<SourceRecord> records = task.poll();
@@ -374,35 +371,5 @@ public final class Capture implements AutoCloseable {
   public void close() {
     stopTask();
     producer.close();
-  }
-
-  private final class Context implements SourceTaskContext {
-    @Override
-    public Map<String, String> configs() {
-      return config;
-    }
-
-    @Override
-    public PluginMetrics pluginMetrics() {
-      throw new UnsupportedOperationException("no source task here has metrics of its own");
-    }
-
-    @Override
-    public OffsetStorageReader offsetStorageReader() {
-      return new OffsetStorageReader() {
-        @Override
-        public <T> Map<String, Object> offset(Map<String, T> partition) {
-          return positions.get(partition.toString());
-        }
-
-        @Override
-        public <T> Map<Map<String, T>, Map<String, Object>> offsets(
-            Collection<Map<String, T>> partitions) {
-          Map<Map<String, T>, Map<String, Object>> known = new HashMap<>();
-          partitions.forEach(p -> known.put(p, positions.get(p.toString())));
-          return known;
-        }
-      };
-    }
   }
 }

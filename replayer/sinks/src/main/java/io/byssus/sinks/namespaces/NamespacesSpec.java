@@ -56,6 +56,11 @@ public record NamespacesSpec(NameTemplate template) implements RowTargetSpec {
   }
 
   @Override
+  public boolean hasMirrors() {
+    return true;
+  }
+
+  @Override
   public void check(String name, SinkSpec sink, Section spec) {
     template.check(name, sink, "name", problem -> spec.problem(KEY, problem));
   }

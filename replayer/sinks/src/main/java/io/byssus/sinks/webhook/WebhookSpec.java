@@ -172,6 +172,11 @@ public record WebhookSpec(
   }
 
   @Override
+  public boolean hasMirrors() {
+    return false;
+  }
+
+  @Override
   public boolean hasTable() {
     return store;
   }
