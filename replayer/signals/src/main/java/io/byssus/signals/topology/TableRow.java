@@ -9,8 +9,10 @@ import io.byssus.expressions.JsonValues;
 import io.byssus.model.ErrorValue;
 import io.byssus.model.Limits;
 import io.byssus.signals.spec.EventSource;
+import io.byssus.signals.spec.SignalKey;
 import io.byssus.signals.spec.TableSource;
 import io.byssus.signals.spec.TableSource.Mode;
+import io.byssus.signals.values.Failures;
 import io.byssus.sinks.tracking.TrackedChange;
 import io.byssus.tables.ControlRecords;
 import io.byssus.tables.RowKey;
@@ -184,6 +186,10 @@ record TableRow(
     if (source.input().orElseThrow().isDerived()) {
       fields.put(PARTITION_KEY, RowKey.firstColumn(key.partitionKey()));
       fields.put(SORT_KEY, key.sortKey());
+      if (key.partitionKey().equals(SignalKey.UNASSIGNED) && ErrorValue.find(fields).isPresent()) {
+        // It stands for any number of groups, so it cannot even be counted.
+        fields.putAll(Failures.ROW.toMap());
+      }
     }
     return fields;
   }

@@ -224,6 +224,19 @@ final class FailedRowsTest {
   }
 
   @Test
+  void theUnassignedRowsOfAnAggregateAreNotCountedAsOneGroup() {
+    try (var run = run("Aggregate", "from: Aggregate/up, by: \"'all'\"", false)) {
+      byte[] key = "{\"id\":\"byssus_error\"}".getBytes(UTF_8);
+      byte[] row = ("{\"op\":\"u\",\"after\":{\"count\":" + LARGE + "}}").getBytes(UTF_8);
+      run.write(1, "{'count':1}");
+      run.chain.trial("test").add("Aggregate.up", TableLog.record(key, row, BEGIN_MS));
+      assertTable("{all={count:ERROR}}", run, 0);
+      run.chain.trial("test").add("Aggregate.up", TableLog.record(key, null, BEGIN_MS));
+      assertTable("{all={count:1}}", run, 0);
+    }
+  }
+
+  @Test
   void aWindowOfResultsHasAnUnassignedRowUntilItIsCorrected() {
     try (var run = run("Aggregate", "from: Aggregate/up, by: event.k, over: [1h]", false)) {
       run.write(1, "{'k':" + LARGE + ",'time':" + BEGIN_MS + "}");
