@@ -7,10 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.byssus.client.After;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.Key;
+import io.byssus.client.Namespace;
 import io.byssus.client.ReadOptions;
 import io.byssus.client.RefusedException;
 import io.byssus.client.ResultCondition;
 import io.byssus.client.ResultReport;
+import io.byssus.client.Scan;
+import io.byssus.client.ScanAll;
 import io.byssus.model.ErrorCode;
 import io.byssus.systemtests.CommandResult;
 import io.byssus.systemtests.TestCluster;
@@ -19,6 +22,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.function.Executable;
 
 /** Assertions on the conditions of the view pages, the aggregate totals and some mirrors. */
 record ReadConditions(ByssusClient client, TestCluster cluster) {
@@ -48,6 +52,8 @@ record ReadConditions(ByssusClient client, TestCluster cluster) {
     for (String namespace : namespaces) {
       Awaitility.await(namespace)
           .atMost(TIMEOUT)
+          .ignoreExceptionsMatching(
+              e -> e instanceof RefusedException held && held.code() == ErrorCode.RESULT_HELD)
           .until(
               () -> {
                 Duration elapsed = Duration.between(start, Instant.now());
@@ -68,6 +74,31 @@ record ReadConditions(ByssusClient client, TestCluster cluster) {
 
   void awaitCommits(String namespace) {
     client.readAfter(namespace, After.now().withTimeout(TIMEOUT), options -> options);
+  }
+
+  /** Waits until the reads of some namespaces are refused, also directly from servers. */
+  void awaitRefused(String... namespaces) {
+    for (String namespace : namespaces) {
+      Awaitility.await(namespace).atMost(TIMEOUT).untilAsserted(() -> assertRefused(namespace));
+    }
+  }
+
+  void assertRefused(String name) {
+    try (ByssusClient direct = cluster.client().directReads(true).build()) {
+      for (Namespace namespace : List.of(client.namespace(name), direct.namespace(name))) {
+        for (Executable read :
+            List.<Executable>of(
+                () -> namespace.get(ABSENT),
+                () -> namespace.multiGet(List.of(ABSENT)).records(),
+                () -> namespace.scanPage(Scan.of("1")),
+                () -> namespace.multiScan(List.of(Scan.of("1"))).pages(),
+                () -> namespace.scanAll(ScanAll.defaults()).next())) {
+          var refused = assertThrows(RefusedException.class, read);
+          assertEquals(ErrorCode.RESULT_HELD, refused.code());
+          assertTrue(refused.getMessage().contains("HIDDEN_VALUES: "), refused.getMessage());
+        }
+      }
+    }
   }
 
   /** Checks the commands that read the view and the aggregate. */
