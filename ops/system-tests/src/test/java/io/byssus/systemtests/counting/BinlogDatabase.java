@@ -75,6 +75,11 @@ final class BinlogDatabase implements Database {
   }
 
   @Override
+  public void administer(String... statements) {
+    primary.execute(statements);
+  }
+
+  @Override
   public String schema() {
     return "shop";
   }

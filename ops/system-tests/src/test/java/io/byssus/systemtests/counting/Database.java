@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /** A primary server and perhaps its standby, as an administrator uses them. */
-interface Database extends AutoCloseable {
+public interface Database extends AutoCloseable {
   Duration TIMEOUT = Duration.ofMinutes(3);
 
   /** The port of the current primary. */
@@ -16,6 +16,9 @@ interface Database extends AutoCloseable {
 
   /** Connects the application to the current primary. */
   Connection connect() throws SQLException;
+
+  /** Executes statements as a superuser, in the application's database. */
+  void administer(String... statements) throws SQLException;
 
   /** The part of a table's name before the dot. */
   String schema();

@@ -6,17 +6,17 @@ import java.sql.SQLException;
 import java.util.Locale;
 
 /** The kinds of SQL databases. */
-enum Engine {
+public enum Engine {
   POSTGRESQL,
   MYSQL,
   MARIADB;
 
   /** The name of the engine's setting in a change source. */
-  String setting() {
+  public String setting() {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  Database start(Path directory, boolean withStandby) throws IOException, SQLException {
+  public Database start(Path directory, boolean withStandby) throws IOException, SQLException {
     return this == POSTGRESQL
         ? new PostgresDatabase(directory, withStandby)
         : new BinlogDatabase(this, directory, withStandby);

@@ -11,10 +11,8 @@ import io.byssus.testkit.RandomRuns;
 import io.byssus.testkit.proxy.ProxyLoop;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -52,8 +50,8 @@ final class EveryChangeTest {
   private static void run(RandomRuns seeds, Set<Action> usual) throws Exception {
     Program.POSTGRESQL18.require();
     Program.MYSQL.require();
-    List<Engine> engines = selected("databases", Engine.class, EnumSet.allOf(Engine.class));
-    List<Action> actions = selected("actions", Action.class, usual);
+    List<Engine> engines = Choices.selected("databases", Engine.class, EnumSet.allOf(Engine.class));
+    List<Action> actions = Choices.selected("actions", Action.class, usual);
     int steps = Integer.getInteger("steps", 3);
     List<Plan> plans = new ArrayList<>();
     seeds.run(seed -> engines.forEach(each -> plans.add(Plan.draw(seed, each, actions, steps))));
@@ -114,16 +112,5 @@ final class EveryChangeTest {
     }
     System.out.println(String.join("\n  ", lines));
     return result;
-  }
-
-  /** The constants that a system property lists, in any letter case. */
-  private static <E extends Enum<E>> List<E> selected(
-      String property, Class<E> type, Set<E> usual) {
-    String names = System.getProperty(property);
-    return names == null
-        ? List.copyOf(usual)
-        : Arrays.stream(names.toUpperCase(Locale.ROOT).split(",", -1))
-            .map(name -> Enum.valueOf(type, name))
-            .toList();
   }
 }

@@ -1,10 +1,11 @@
 package io.byssus.systemtests.counting;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
 
 /** The events that one consumer has received, in their order. Thread-safe. */
-final class Inbox {
+final class Inbox implements Receiver.Listener {
   private final List<Arrival> arrivals = new ArrayList<>();
   private final List<String> violations = new ArrayList<>();
 
@@ -23,8 +24,17 @@ final class Inbox {
     arrivals.add(new Arrival(state, true));
   }
 
-  /** Records a breach of the consumer's protocol. */
-  synchronized void addViolation(String text) {
+  @Override
+  public void add(JsonNode key, JsonNode data, boolean ignored) {
+    if (ignored) {
+      addIgnored(RowState.of(key, data));
+    } else {
+      add(RowState.of(key, data));
+    }
+  }
+
+  @Override
+  public synchronized void addViolation(String text) {
     violations.add(text);
   }
 

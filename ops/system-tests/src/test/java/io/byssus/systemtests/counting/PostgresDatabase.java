@@ -73,6 +73,11 @@ final class PostgresDatabase implements Database {
   }
 
   @Override
+  public void administer(String... statements) throws SQLException {
+    primary.administer(statements);
+  }
+
+  @Override
   public String schema() {
     return "public";
   }

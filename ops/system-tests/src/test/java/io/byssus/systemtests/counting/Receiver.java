@@ -15,30 +15,45 @@ import java.net.InetSocketAddress;
 import java.net.http.HttpHeaders;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /** A webhook receiver that follows the manual's rules. A test can make it fail. */
-final class Receiver implements AutoCloseable {
-  static final String SECRET = "whsec_" + Base64.getEncoder().encodeToString(new byte[32]);
+public final class Receiver implements AutoCloseable {
+  public static final String SECRET = "whsec_" + Base64.getEncoder().encodeToString(new byte[32]);
 
   private static final int ACCEPTED = 204;
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final int port;
-  private final Inbox inbox;
+  private final Listener inbox;
   private final Map<String, String> bodies = new HashMap<>();
-  private final Map<Integer, Long> sequences = new HashMap<>();
+  private final Map<List<String>, Long> sequences = new HashMap<>();
   private HttpServer server;
   private volatile int status;
   private volatile int failedRequests;
 
-  Receiver(int port, Inbox inbox) throws IOException {
+  /** Gets the requests, one at a time. */
+  public interface Listener {
+    /**
+     * Gets a change.
+     *
+     * @param data the row, or a JSON null for a deletion
+     * @param ignored whether a receiver must ignore the change because of its sequence number
+     */
+    void add(JsonNode key, JsonNode data, boolean ignored);
+
+    /** Gets a breach of the protocol. */
+    void addViolation(String text);
+  }
+
+  public Receiver(int port, Listener inbox) throws IOException {
     this.port = port;
     this.inbox = inbox;
     recover();
   }
 
-  String url() {
+  public String url() {
     return "http://127.0.0.1:" + port;
   }
 
@@ -93,18 +108,15 @@ final class Receiver implements AutoCloseable {
       inbox.addViolation("one id has two bodies: " + earlier + " and " + body);
     }
     JsonNode payload = JSON.readTree(body);
-    RowState state = RowState.of(payload.path("key"), payload.path("data"));
-    if (payload.path("type").asText().equals("row.deleted")
-        != (state.number() == RowState.DELETED)) {
+    JsonNode data = payload.path("data");
+    if (payload.path("type").asText().equals("row.deleted") == data.isObject()) {
       inbox.addViolation("the type contradicts the data: " + body);
     }
     long sequence = payload.required("sequence").asLong();
-    if (sequence > sequences.getOrDefault(state.key(), Long.MIN_VALUE)) {
-      sequences.put(state.key(), sequence);
-      inbox.add(state);
-    } else {
-      inbox.addIgnored(state);
-    }
+    List<String> key = payload.path("key").valueStream().map(JsonNode::asText).toList();
+    boolean ignored = sequence <= sequences.getOrDefault(key, Long.MIN_VALUE);
+    sequences.merge(key, sequence, Math::max);
+    inbox.add(payload.path("key"), data, ignored);
   }
 
   @Override
