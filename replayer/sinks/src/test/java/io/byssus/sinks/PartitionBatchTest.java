@@ -6,9 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.tables.ColumnUse;
 import io.byssus.tables.ControlRecords;
+import io.byssus.tables.KeyExpression;
+import io.byssus.tables.MissingColumns;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TableRecord;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -37,10 +40,24 @@ class PartitionBatchTest {
     String value = "{'op':'u','logged':{'row':null,'omitted':[]},'after':{'id':1}}";
     var records = List.of(new ConsumerRecord<>("topic", 0, 0, json("{'id':1}"), json(value)));
 
+    var cache = new CacheInvalidation(null, new KeyExpression("key.id"), Duration.ZERO);
     assertInstanceOf(
-        TableRecord.Written.class, row(new BatchCarrier(null, null).read(from, records)));
+        TableRecord.Written.class, row(new BatchCarrier(cache, null).read(from, records)));
     var atCuts = new BatchCarrier(null, null, Map.of(table, ColumnUse.WHOLE_ROWS));
     assertInstanceOf(TableRecord.Deleted.class, row(atCuts.read(from, records)));
+  }
+
+  @Test
+  void aTargetGetsNoRecordOfATableThatLacksAColumnOfItsKeys() {
+    var from = new TablePartition(new TableName("d", "t"), 0, 1, true, true);
+    var cache = new CacheInvalidation(null, new KeyExpression("table + key.id"), Duration.ZERO);
+    var carrier = new BatchCarrier(cache, null);
+    for (String missing : List.of("id", "note")) {
+      var row = new ConsumerRecord<>("topic", 0, 0, json("{'n':1}"), json("{'after':{'n':1}}"));
+      var records = List.of(row, end(5));
+      records.forEach(one -> one.headers().add(MissingColumns.HEADER, json(missing)));
+      assertEquals(missing.equals("id") ? 0 : 2, carrier.read(from, records).steps().size());
+    }
   }
 
   private static byte[] json(String text) {
