@@ -87,7 +87,8 @@ class LostLogEndIT {
     try (ByssusClient client =
         ByssusClient.builder().endpoints(endpoint).directReads(true).build()) {
       Namespace namespace = client.namespace("t");
-      byte[] value = namespace.get(last, inSession).orElseThrow().value();
+      ReadOptions eventual = ReadOptions.defaults().withConsistency(Consistency.EVENTUAL);
+      byte[] value = namespace.get(last, eventual).orElseThrow().value();
 
       run.expect(ExitCodes.OK, endpoint, "admin", "recover-log", "--prefer", "replica");
 

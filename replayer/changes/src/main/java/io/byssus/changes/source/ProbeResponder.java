@@ -210,8 +210,10 @@ final class ProbeResponder {
   /** Returns a hold that needs a person. It has no code if a correction may be on its way. */
   private Optional<Response> hold(Pending one, Probe.Table table) {
     TableName name = table.name();
+    boolean stuck = holds.isFailing(name) && due.stale(name).holds(table.use());
     return holds
         .cause(table)
+        .or(() -> Optional.of(Code.TABLE_NOT_CAPTURED).filter(_ -> stuck))
         .map(
             code -> {
               String reason = HeldTables.reason(code, name, holds.missing(table));

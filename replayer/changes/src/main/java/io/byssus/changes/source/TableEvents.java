@@ -9,6 +9,7 @@ import io.byssus.changes.database.RowChange;
 import io.byssus.changes.database.RowFormat;
 import io.byssus.changes.database.TableNotice;
 import io.byssus.changes.source.TopicRecords.Position;
+import io.byssus.proto.kv.v1.ResultCondition.Code;
 import io.byssus.tables.StaleColumns;
 import io.byssus.tables.TableName;
 import java.time.Clock;
@@ -89,6 +90,10 @@ final class TableEvents {
 
   private void interrupt(TableName table, Position position, List<SourceRecord> records) {
     out.interrupted(table, due.isSuspect(table), position, records);
+    if (holds.cause(table).equals(Optional.of(Code.HIDDEN_VALUES))) {
+      // Redis and search indexes cannot refuse reads, and a later reader must not load these rows.
+      out.truncated(table, 0, position, records);
+    }
   }
 
   /**

@@ -43,6 +43,11 @@ final class TableHolds {
         .or(() -> missing(reader).stream().findAny().map(_ -> Code.COLUMN_MISSING));
   }
 
+  /** Whether a table's snapshot keeps failing. */
+  boolean isFailing(TableName table) {
+    return status.isFailing(table);
+  }
+
   /** Why no row of a table can be read; empty if the table is captured. */
   Optional<Code> cause(TableName table) {
     if (status.isWithheld(table)) {

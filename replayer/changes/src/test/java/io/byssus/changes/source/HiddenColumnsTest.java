@@ -149,7 +149,7 @@ class HiddenColumnsTest {
     await(Map.of("1", ADA.replace("Ada", "Bea") + "}"), () -> mirror("users"));
     migrateInShadow("DROP name, CHANGE hash name TEXT", "id, hash");
     await(List.of("users"), this::withheld);
-    await(Map.of(), () -> mirror("users"));
+    await(true, () -> records.toString().contains("truncated"));
   }
 
   @ParameterizedTest

@@ -141,6 +141,15 @@ final class SelfProbesTest implements ModelStream {
     assertEquals(Code.BEHIND, respond(sum).hold(), "the log may have the correction");
   }
 
+  @Test
+  void aProbeFailsWhileASnapshotThatItNeedsKeepsFailing() {
+    due.need(TABLE, new StaleColumns(false, Set.of(), Set.of("note")), false);
+    request(WHOLE_TABLE, RequestReader.OWN);
+    status.failing(TABLE, "the database user may not read this table");
+    assertEquals(Code.TABLE_NOT_CAPTURED, respond(ColumnUse.WHOLE_ROWS).hold());
+    assertEquals("", respond(new ColumnUse(Set.of("id"), false)).heldBy());
+  }
+
   private Probe.Response respond(ColumnUse use) {
     var probe =
         new Probe(UUID.randomUUID().toString(), List.of(new Probe.Table(TABLE, use)), false);

@@ -59,6 +59,10 @@ final class ChangeCauses {
     }
   }
 
+  boolean isHeld() {
+    return held;
+  }
+
   /** Takes a control record. */
   void control(TableRecord record, Envelope envelope) {
     if (record instanceof TableRecord.EndOfSnapshot end && end.partitionKeys().isEmpty()) {

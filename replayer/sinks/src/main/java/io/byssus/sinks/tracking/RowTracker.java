@@ -8,6 +8,7 @@ import io.byssus.replayer.streams.Keys;
 import io.byssus.replayer.streams.SortedStore;
 import io.byssus.replayer.streams.Timers;
 import io.byssus.sinks.tracking.TrackedChange.Cause;
+import io.byssus.tables.ControlRecords;
 import io.byssus.tables.MissingColumns;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableRecord;
@@ -16,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -108,6 +110,10 @@ public final class RowTracker {
     Optional<RowKey> row = rowOf(record);
     Envelope envelope = reading(() -> Envelope.read(value, timestampMs));
     if (row.isEmpty()) {
+      if (causes.isHeld() && Arrays.equals(value, ControlRecords.truncated())) {
+        // Without a commit time, it only removes hidden values from copies. The rows exist.
+        return;
+      }
       causes.control(record, envelope);
       save(new PendingControl(key, value, offset, envelope.timeMs(), Keys.FIRST));
       return;

@@ -97,6 +97,8 @@ class WebhookFormatTest {
         new String(ControlRecords.watermarkKey(), UTF_8),
         new String(ControlRecords.watermark(ControlRecords.INTERRUPTED), UTF_8));
     snapshot("");
+    String truncated = new String(ControlRecords.truncated(), UTF_8);
+    send(truncated, truncated);
     assertEquals(List.of(), changes());
     snapshot("b", "{'n':1,'m':0}", "{'n':5,'m':0}", "{'n':3,'m':0}");
     assertEquals(List.of("UPDATED false {\"n\":5}", "CREATED false {\"n\":3}"), changes());
