@@ -24,7 +24,8 @@ final class SqlResults implements AutoCloseable {
         SELECT *, {source: topic, number: $NUMBER, id: id} AS tie FROM (
           SELECT n, topic, j->>'user' AS usr, (j->>'time')::BIGINT AS t, $ID AS id,
             j->>'id' AS serial, j->>'what' AS what, (j->>'item')::DOUBLE::BIGINT AS item,
-            TRY_CAST(j->>'price' AS DECIMAL(18, 2)) AS price, j->>'page' AS page
+            TRY_CAST(j->>'price' AS DECIMAL(18, 2)) AS price, j->>'page' AS page,
+            (j->>'price') IS DISTINCT FROM 'n/a' AS summable
           FROM valid)
         WHERE t < epoch_ms(now()))
       """;
@@ -36,13 +37,16 @@ final class SqlResults implements AutoCloseable {
       QUALIFY row_number() OVER (PARTITION BY usr ORDER BY t DESC, tie DESC) <= $KEPT
       """;
 
-  /** arg_max skips nulls: a repeated event replaces only the values that it has. */
+  /**
+   * arg_max skips nulls: a repeated event replaces only the values that it has. An event with an
+   * unusable input counts in no value.
+   */
   private static final String EVENTS =
       """
       , events AS (
         SELECT usr, t, tie, serial, item, what, topic,
           arg_max(price, n) AS price, arg_max(page, n) AS page
-        FROM parsed GROUP BY ALL)
+        FROM parsed WHERE summable OR NOT $SUMS GROUP BY ALL)
       """;
 
   static final String SESSIONS =
@@ -207,6 +211,7 @@ final class SqlResults implements AutoCloseable {
     long kept = kind == Kind.NEWEST ? scenario.most : latest ? 1 : NO_LIMIT;
     return ("WITH " + PARSED + results)
         .replace("$ID", id)
+        .replace("$SUMS", "" + (kind != Kind.SEGMENT))
         .replace("$NUMBER", scenario.ids == Ids.HEX ? "0" : "regexp_extract(id, '\\d+$')::BIGINT")
         .replace("$SPAN", "" + scenario.spanMs)
         .replace("$STEP", "" + scenario.stepMs)
