@@ -113,6 +113,9 @@ public final class Formats {
   /** The first format in which the map records the results that may contain hidden values. */
   public static final int HIDDEN_RESULTS = 6;
 
+  /** The first format in which totals and memberships record the rows that cannot be evaluated. */
+  public static final int FAILED_ROWS = 6;
+
   /** The highest format that this release reads, and writes once the cluster has reached it. */
   public static final int HIGHEST = 6;
 

@@ -2,6 +2,7 @@ package io.byssus.signals.run;
 
 import io.byssus.client.ByssusClientException;
 import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.model.Formats;
 import io.byssus.replayer.streams.StreamsSettings;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.forget.ForgottenUsers;
@@ -97,6 +98,11 @@ final class RunEnvironment implements Environment {
   @Override
   public boolean keepsRows() {
     return keepsRows;
+  }
+
+  @Override
+  public boolean marksFailures() {
+    return context.format().getAsInt() >= Formats.FAILED_ROWS;
   }
 
   @Override

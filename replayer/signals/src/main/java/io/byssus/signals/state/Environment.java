@@ -17,6 +17,14 @@ public interface Environment {
    */
   boolean keepsRows();
 
+  /**
+   * Whether a row that cannot be evaluated may be stored as a failure. Release 5 misreads that
+   * state, and its replayers can take over until the upgrade is finished.
+   */
+  default boolean marksFailures() {
+    return true;
+  }
+
   /** Whether the definition sets {@code publish: latest} now. */
   default boolean publishesLatest() {
     return false;

@@ -75,7 +75,7 @@ final class Summary {
     aggregates.forEach(aggregate -> aggregate.write(out));
     unmerged.forEach(out::putBytes);
     if (!failures.isEmpty()) {
-      // Release 5 reads this as a position, which the next entry replaces.
+      // Only in cluster format 6. The next entry is the position.
       out.putBytes(null).putBytes(failures.toBytes());
     }
     if (uncounted != null || !failures.isEmpty()) {

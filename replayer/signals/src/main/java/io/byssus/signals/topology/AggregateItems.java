@@ -8,6 +8,7 @@ import io.byssus.signals.state.AggregateRules;
 import io.byssus.signals.state.KeptEvent;
 import io.byssus.signals.topology.UserComputation.Kept;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /** Turns the events or rows of one source of an Aggregate into items. */
 final class AggregateItems implements UserComputation.Keeper {
@@ -15,8 +16,8 @@ final class AggregateItems implements UserComputation.Keeper {
   private final Optional<KeyReader> by;
   private final boolean collectsUnassigned;
 
-  AggregateItems(AggregateSpec spec, EventSource source) {
-    this.values = SessionValues.of(spec, source);
+  AggregateItems(AggregateSpec spec, EventSource source, BooleanSupplier marksFailures) {
+    this.values = SessionValues.of(spec, source, marksFailures);
     this.collectsUnassigned = spec.collectsUnassigned(source);
     this.by = spec.by().map(text -> new KeyReader("'by'", text, source, Optional.of(spec.key())));
   }

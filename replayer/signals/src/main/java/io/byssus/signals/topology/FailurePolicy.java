@@ -13,12 +13,13 @@ import io.byssus.signals.spec.SignalSpec;
 import io.byssus.signals.spec.SpecTypes;
 import io.byssus.signals.spec.TableSource;
 import io.byssus.signals.spec.TableSource.Mode;
+import io.byssus.signals.state.Environment;
 import java.util.Map;
 
 /**
  * Decides what a failed expression causes besides a dead letter. A row can be corrected, so the
  * results that depend on it are error values until then. An event is final, and counts in no
- * result.
+ * result. Until {@link Environment#marksFailures}, a failed row or input is left out instead.
  */
 record FailurePolicy(EventSpec spec, EventSource source) {
   /** Whether the results that depend on an error value in the source become error values. */

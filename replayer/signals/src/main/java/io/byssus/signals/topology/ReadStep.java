@@ -159,6 +159,10 @@ abstract class ReadStep implements Processor<byte[], byte[], byte[], Outgoing> {
   private ReadEvent add(
       ReadEvent event, Record<byte[], byte[]> record, List<Record<byte[], Outgoing>> records)
       throws BadEventException {
+    if (event.failure().isPresent() && !environment.marksFailures()) {
+      // Not in the reader, which must end a version whether or not its failure was marked.
+      throw new BadEventException(event.failure().get());
+    }
     try {
       next(event, record).ifPresent(records::add);
       return event;

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -47,15 +48,21 @@ final class SessionValues {
 
   private final boolean ofSession;
   private final FailurePolicy failures;
+  private final BooleanSupplier marksFailures;
 
   /** For each value, the columns that a row must have; none unless the source is a SQL table. */
   private final List<List<String>> columns;
 
   private SessionValues(
-      List<SessionValue> values, int windows, EventSource source, EventSpec spec) {
+      List<SessionValue> values,
+      int windows,
+      EventSource source,
+      EventSpec spec,
+      BooleanSupplier marksFailures) {
     this.overTable = source.table().isPresent();
     this.ofSession = spec instanceof SessionSpec;
     this.failures = new FailurePolicy(spec, source);
+    this.marksFailures = marksFailures;
     this.values = List.copyOf(values);
     this.expressions =
         values.stream()
@@ -71,12 +78,12 @@ final class SessionValues {
         Limits.MAX_VALUE_BYTES / (windows * (listed + 2 * (int) extremes) + 1) - ENTRY_BYTES;
   }
 
-  static SessionValues of(SessionSpec spec, EventSource source) {
-    return new SessionValues(spec.values(), 1, source, spec);
+  static SessionValues of(SessionSpec spec, EventSource source, BooleanSupplier marksFailures) {
+    return new SessionValues(spec.values(), 1, source, spec, marksFailures);
   }
 
-  static SessionValues of(AggregateSpec spec, EventSource source) {
-    return new SessionValues(spec.values(), spec.windows().size(), source, spec);
+  static SessionValues of(AggregateSpec spec, EventSource source, BooleanSupplier marksFailures) {
+    return new SessionValues(spec.values(), spec.windows().size(), source, spec, marksFailures);
   }
 
   /**
@@ -113,7 +120,8 @@ final class SessionValues {
         if (!failures.marks(e)) {
           throw new BadEventException(why);
         }
-        lines.add(SessionInputs.failure(why));
+        lines.add(
+            marksFailures.getAsBoolean() ? SessionInputs.failure(why) : SessionInputs.leftOut(why));
       }
     }
     return lines;

@@ -84,7 +84,8 @@ public final class SignalTopology {
 
   /** Whether events go through {@link #BY_USER}. */
   public static boolean keepsEvents(EventSpec spec, Retraction retraction) {
-    return UserComputation.of(spec, retraction, false, user -> Long.MIN_VALUE).isPresent();
+    return UserComputation.of(spec, retraction, false, user -> Long.MIN_VALUE, () -> true)
+        .isPresent();
   }
 
   /** Whether a {@link RowStep} reads one of the sources. */
@@ -114,7 +115,12 @@ public final class SignalTopology {
       SignalPlan plan, Environment environment, EventCounts counts, Options options) {
     var builder = new StreamsBuilder();
     Optional<UserComputation> computation =
-        UserComputation.of(plan.spec(), plan.retraction(), plan.gated(), environment::forgottenMs);
+        UserComputation.of(
+            plan.spec(),
+            plan.retraction(),
+            plan.gated(),
+            environment::forgottenMs,
+            environment::marksFailures);
     if (computation.isEmpty()) {
       signals(builder, plan, environment, counts, options);
     } else {

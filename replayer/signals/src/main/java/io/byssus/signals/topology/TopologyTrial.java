@@ -48,6 +48,7 @@ public final class TopologyTrial implements AutoCloseable {
   private long nowMs = Long.MIN_VALUE;
   private long wallMs;
   private boolean keepsRows;
+  private boolean marksFailures = true;
   private BooleanSupplier publishesLatest = () -> false;
   private BooleanSupplier commits = () -> true;
 
@@ -178,6 +179,11 @@ public final class TopologyTrial implements AutoCloseable {
     keepsRows = false;
   }
 
+  /** Sets {@link Environment#marksFailures}. */
+  void markFailures(boolean marks) {
+    marksFailures = marks;
+  }
+
   /** Forgets a user's events up to a time, and notifies the state as a replayer does. */
   void forget(String user, long untilMs) {
     forgotten.add(new Request(user, untilMs, forgotten.size()));
@@ -302,6 +308,11 @@ public final class TopologyTrial implements AutoCloseable {
     @Override
     public boolean keepsRows() {
       return keepsRows;
+    }
+
+    @Override
+    public boolean marksFailures() {
+      return marksFailures;
     }
 
     @Override

@@ -22,6 +22,7 @@ import io.byssus.signals.state.WhileRules;
 import io.byssus.signals.values.Failures;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
@@ -54,30 +55,37 @@ record UserComputation(List<Input> inputs, Rules rules) {
 
   /** The computation of a definition; empty where each event stands for itself. */
   static Optional<UserComputation> of(
-      EventSpec spec, Retraction retraction, boolean gated, ToLongFunction<String> forgottenMs) {
+      EventSpec spec,
+      Retraction retraction,
+      boolean gated,
+      ToLongFunction<String> forgottenMs,
+      BooleanSupplier marksFailures) {
     if (!retraction.enabled()) {
-      return of(spec, gated, forgottenMs);
+      return of(spec, gated, forgottenMs, marksFailures);
     }
     UserComputation computation =
         spec instanceof SignalSpec signal && signal.join().isEmpty()
             ? signals(signal, new SignalRules(signal))
-            : of(spec, gated, forgottenMs).orElseThrow();
+            : of(spec, gated, forgottenMs, marksFailures).orElseThrow();
     return Optional.of(
         new UserComputation(
             computation.inputs(), new ClaimRules(computation.rules(), spec, forgottenMs)));
   }
 
   private static Optional<UserComputation> of(
-      EventSpec spec, boolean gated, ToLongFunction<String> forgottenMs) {
+      EventSpec spec,
+      boolean gated,
+      ToLongFunction<String> forgottenMs,
+      BooleanSupplier marksFailures) {
     if (spec instanceof AggregateSpec aggregate) {
       return Optional.of(
           of(
               spec,
-              source -> new AggregateItems(aggregate, source),
+              source -> new AggregateItems(aggregate, source, marksFailures),
               new AggregateRules(aggregate, forgottenMs)));
     }
     if (spec instanceof SessionSpec session) {
-      return Optional.of(session(session));
+      return Optional.of(session(session, marksFailures));
     }
     if (spec instanceof SegmentSpec segment) {
       return Optional.of(segment(segment, gated));
@@ -91,11 +99,11 @@ record UserComputation(List<Input> inputs, Rules rules) {
         : Optional.empty();
   }
 
-  private static UserComputation session(SessionSpec spec) {
+  private static UserComputation session(SessionSpec spec, BooleanSupplier marksFailures) {
     return of(
         spec,
         source -> {
-          SessionValues values = SessionValues.of(spec, source);
+          SessionValues values = SessionValues.of(spec, source, marksFailures);
           return event -> kept(event, 0, values.of(event, event.id()));
         },
         Rules.of(spec));

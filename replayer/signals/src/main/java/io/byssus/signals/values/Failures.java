@@ -47,7 +47,6 @@ public final class Failures {
     }
   }
 
-  /** A replayer of release 5 drops the counts during an upgrade, so one may be missing. */
   private void count(int value, long change) {
     long count = rows.getOrDefault(value, 0L) + change;
     if (count > 0) {

@@ -23,7 +23,7 @@ public final class SessionInputs {
 
   private static final String SEPARATOR = "\n";
 
-  /** Begins each line without an input. Up to release 5, such a line was left out of its value. */
+  /** Begins each line without an input. Alone, it begins one that is {@link #leftOut}. */
   private static final String PROBLEM = "!";
 
   private static final String FAILED = "!!";
@@ -58,6 +58,11 @@ public final class SessionInputs {
     return FAILED + why.replace(SEPARATOR, " ");
   }
 
+  /** Replaces a {@link #failure} before cluster format 6. The input is left out of its value. */
+  public static String leftOut(String why) {
+    return PROBLEM + why.replace(SEPARATOR, " ");
+  }
+
   /** The lines of a row that may or may not count, which makes all values errors. */
   public static List<String> failedRow(int values) {
     return Collections.nCopies(Math.max(1, values), FAILED_ROW);
@@ -87,17 +92,21 @@ public final class SessionInputs {
     return line.equals(ABSENT) || line.startsWith(PROBLEM) ? null : line;
   }
 
-  /** The text of a dead letter about the {@link #failure}s; empty if there are none. */
+  /**
+   * The text of a dead letter about the inputs that cannot be computed; empty if there are none.
+   */
   public Optional<String> problem() {
+    return problem(FAILED, "these values are errors until the row is corrected: ")
+        .or(() -> problem(PROBLEM, "the row is counted, but is left out of these values: "));
+  }
+
+  private Optional<String> problem(String prefix, String effect) {
     List<String> causes =
         lines.stream()
-            .filter(line -> line.startsWith(FAILED))
-            .map(line -> line.substring(FAILED.length()))
+            .filter(line -> line.startsWith(prefix) && !line.equals(FAILED_ROW))
+            .map(line -> line.substring(prefix.length()))
             .toList();
-    return causes.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            "these values are errors until the row is corrected: " + String.join("; ", causes));
+    return causes.isEmpty() ? Optional.empty() : Optional.of(effect + String.join("; ", causes));
   }
 
   /** These inputs, completed by those of an earlier copy of the event. */

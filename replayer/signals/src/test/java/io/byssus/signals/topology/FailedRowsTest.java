@@ -13,10 +13,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The results that depend on a row which cannot be evaluated are errors until it is corrected. */
@@ -100,6 +102,10 @@ final class FailedRowsTest {
       }
     }
 
+    void markFailures(boolean marks) {
+      chain.trial("test").markFailures(marks);
+    }
+
     List<String> problems() {
       return chain.trial("test").problems();
     }
@@ -152,6 +158,103 @@ final class FailedRowsTest {
       assertEquals(1, run.problems().size());
       run.write(2, "{'k':'a'}");
       assertTable("{a={count:2}}", run, 0);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"from: shop, false", "from: shop, true", "from: Aggregate/up, false"})
+  void totalsHaveNoFailuresUntilTheUpgradeIsFinished(String from, boolean gated) {
+    String source = from.endsWith("shop") ? FROM : from + ", ";
+    try (var run = run("Aggregate", source + "by: row.k, where: 6 / row.d > 0, " + SUM, gated)) {
+      run.markFailures(false);
+      for (int id = 1; id <= 5; id++) {
+        run.write(id, "{'k':'a','d':1,'n':1}");
+      }
+      run.write(2, "{'k':'a','d':1,'n':'free'}");
+      run.write(3, "{'k':'a','d':0,'n':1}");
+      run.write(4, "{'k':'','d':1,'n':1}");
+      run.writeTooLarge(5, 2_000_000);
+      assertTable("{a={count:2,total:1}}", run, 0);
+      assertEquals(4, run.problems().size());
+
+      run.markFailures(true);
+      run.write(6, "{'k':'a','d':1,'n':'free'}");
+      run.write(7, "{'k':'','d':1,'n':1}");
+      run.write(2, "{'k':'a','d':1,'n':10}");
+      run.write(3, null);
+      run.write(4, "{'k':'a','d':1,'n':100}");
+      run.write(5, "{'k':'b','d':1,'n':5}");
+      assertTable(
+          "{a={count:4,total:ERROR}, b={count:1,total:5}, byssus_error={count:ERROR,total:ERROR}}",
+          run,
+          0);
+
+      // A replayer that has not seen the new format yet takes over.
+      run.markFailures(false);
+      run.write(6, "{'k':'a','d':1,'n':1000}");
+      run.write(7, null);
+      assertTable("{a={count:4,total:1111}, b={count:1,total:5}}", run, 0);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void membershipsHaveNoFailuresUntilTheUpgradeIsFinished(boolean gated) {
+    try (var run = run("Segment", FROM + "user: row.k, while: 6 / row.d > 0", gated)) {
+      run.markFailures(false);
+      run.write(1, "{'k':'a','d':1}");
+      run.write(1, "{'k':'a','d':0}");
+      run.write(2, "{'k':'','d':1}");
+      assertTable("{}", run, 1);
+      assertEquals(2, run.problems().size());
+
+      run.markFailures(true);
+      run.write(1, "{'k':'a','d':1}");
+      run.write(2, null);
+      assertEquals(Set.of("a"), run.table(1).keySet());
+      run.write(1, "{'k':'a','d':0}");
+      assertTable("{a=ERROR}", run, 1);
+
+      run.markFailures(false);
+      run.write(1, null);
+      assertTable("{}", run, 1);
+      assertTable("{a={move:left}}", run, 2);
+    }
+  }
+
+  @Test
+  void sessionsHaveNoFailuresUntilTheUpgradeIsFinished() {
+    try (var run = run("Session", FROM + "gap: 10s, " + SUM, false)) {
+      String row = "{'user':'a','time':%d,'n':%s}";
+      run.markFailures(false);
+      run.write(1, row.formatted(BEGIN_MS, 1));
+      run.write(2, row.formatted(BEGIN_MS, "'free'"));
+      assertTable("{a={count:2,total:1}}", run, 0);
+      assertEquals(1, run.problems().size());
+
+      run.markFailures(true);
+      run.write(3, row.formatted(BEGIN_MS, "'free'"));
+      run.write(2, row.formatted(BEGIN_MS, 2));
+      assertTable("{a={count:3,total:ERROR}}", run, 0);
+      run.write(3, row.formatted(BEGIN_MS, 4));
+      assertTable("{a={count:3,total:7}}", run, 0);
+    }
+  }
+
+  @Test
+  void theEndOfAnUnmarkedFailureHidesNoOtherRowOfAJoin() {
+    String join = "by: event.k, to: event.k, where: 6 / event.d > 0, latest: true, unmatched: true";
+    String value = "value: \"size(joined) == 0 ? 0 : joined[0].n\"";
+    try (var run = run("Signal", "topic: clicks, join: {" + FROM + join + "}, " + value, false)) {
+      run.markFailures(false);
+      run.chain.add("clicks", "{\"user\":\"a\",\"k\":7,\"time\":" + (BEGIN_MS + 60_000) + "}");
+      run.write(1, "{'k':7,'d':1,'n':2}");
+      run.write(2, "{'k':7,'d':0,'n':3}");
+      assertTable("{a={value:2}}", run, 0);
+
+      run.markFailures(true);
+      run.write(2, null);
+      assertTable("{a={value:2}}", run, 0);
     }
   }
 
