@@ -234,7 +234,7 @@ final class PipelinePagesTest {
     IntStream.range(0, 300).forEach(i -> client.namespace("notes").get(Key.of(HTML)));
     BROWSER.click("[aria-label='Busiest namespaces']", "notes");
     BROWSER.awaitText("[aria-label='Hottest keys'] tr", HTML);
-    BROWSER.awaitText(".notice", "alert", "processed no input");
+    BROWSER.awaitText(".page-header", "Written by", "Alert");
     BROWSER.awaitCount(".chart canvas", 2);
     BROWSER.screenshot("namespace-traffic");
     client.definitions().apply(view);

@@ -338,7 +338,7 @@ final class RemoteTopicsTest {
     assertEquals(3, values("gaps", "ada").size());
 
     client.definitions().pause(SOURCE, "gaps");
-    awaitStatus("Signal", "gaps", "KafkaSource gaps is paused");
+    awaitStatus("Signal", "gaps", "KafkaSource gaps is behind, because it is paused");
     send("whole", 0, "ada", 3);
     apply("Signal", "gaps", settings + "gaps/whole");
     awaitStatus("Signal", "gaps", "does not copy topic whole");

@@ -121,7 +121,7 @@ final class JoinKeysTest {
       indexed.checkFirstLoad();
       awaitEqual(client, database);
 
-      awaitPart(client, "filtered", part -> part.error().contains("documents are omitted"));
+      awaitPart(client, "filtered", part -> part.error().contains("documents are errors"));
 
       String replayer = cluster.processes().nodes(NodeRole.REPLAYER).get(0);
       cluster.processes().stop(replayer, Duration.ofMinutes(1));
@@ -139,7 +139,7 @@ final class JoinKeysTest {
       awaitPart(
           client,
           "filtered",
-          part -> (part.error() + part.warnings()).contains("documents are omitted"));
+          part -> (part.error() + part.warnings()).contains("documents are errors"));
       var results = new ResultViews(cluster, client);
       indexed.rebuild();
 
