@@ -179,7 +179,7 @@ class HiddenColumnsTest {
     execute("CREATE TABLE last (id INT PRIMARY KEY)");
     for (int generation : List.of(9, 10)) {
       capture.close();
-      capture = Capture.of("edited-" + Engine.MARIADB, generation, spec);
+      capture = Capture.of("edited-" + Engine.MARIADB, generation, OptionalColumns.of(spec));
       await(true, capture::isReady);
       assertEquals(List.of("users"), withheld());
     }
