@@ -86,7 +86,7 @@ public final class ResultConditions {
           case TABLE_WITHHELD -> "a used table is withheld";
           case COLUMN_MISSING -> "a used column was dropped or renamed";
           case HIDDEN_VALUES -> "a used table may contain hidden values";
-          case INPUT_LOST -> "input was lost before it was read";
+          case INPUT_LOST -> "the result can lack some of its input";
         };
     return cause.isEmpty()
         ? condition

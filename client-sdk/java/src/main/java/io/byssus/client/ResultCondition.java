@@ -33,7 +33,7 @@ public record ResultCondition(Code code, String reason) {
     HIDDEN_VALUES,
     /** A value in the response could not be computed, and is an error. */
     INCOMPLETE,
-    /** Input was lost before it was read, and the results can lack its effect. */
+    /** Input was lost, or belongs to an unknown key, so any result can lack its effect. */
     INPUT_LOST,
     /** A code of a later release. */
     UNKNOWN;

@@ -3,6 +3,7 @@ package io.byssus.systemtests.graph;
 import static io.byssus.client.ResultCondition.Code.BEHIND;
 import static io.byssus.client.ResultCondition.Code.COLUMN_MISSING;
 import static io.byssus.client.ResultCondition.Code.HIDDEN_VALUES;
+import static io.byssus.client.ResultCondition.Code.INPUT_LOST;
 import static io.byssus.client.ResultCondition.Code.TABLE_MISSING;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -46,6 +47,15 @@ final class HeldReadsTest {
       {apiVersion: byssus/v1, kind: Aggregate, metadata: {name: totals}, spec: {from: holding,
         table: shop.counter, by: row.id, partitions: 1, values: [{name: n, compute: sum, of: row.n}]}}
       ---
+      {apiVersion: byssus/v1, kind: Aggregate, metadata: {name: shares},
+        spec: {from: holding, table: shop.parts, by: 12 / row.n, partitions: 1}}
+      ---
+      {apiVersion: byssus/v1, kind: Segment, metadata: {name: owners},
+        spec: {from: holding, table: shop.parts, user: 12 / row.n, while: row.id > 0, partitions: 1}}
+      ---
+      {apiVersion: byssus/v1, kind: View, metadata: {name: share-pages},
+        spec: {from: Aggregate/shares, document: {count: row.count}}}
+      ---
       {apiVersion: byssus/v1, kind: View, metadata: {name: cards},
         spec: {from: holding, table: shop.notes, partitions: 1, document: {id: row.id}}}
       ---
@@ -76,6 +86,7 @@ final class HeldReadsTest {
       database.execute(
           "CREATE DATABASE shop",
           "CREATE TABLE shop.counter (id INT PRIMARY KEY, n INT) SELECT 1 AS id, 7 AS n",
+          "CREATE TABLE shop.parts (id INT PRIMARY KEY, n INT) SELECT 1 AS id, 3 AS n",
           "CREATE TABLE shop.old (id INT PRIMARY KEY) SELECT 1 AS id",
           "CREATE TABLE shop.users (id INT PRIMARY KEY, name TEXT, secret TEXT)",
           "CREATE TABLE shop.notes (id INT PRIMARY KEY, secret TEXT)",
@@ -87,9 +98,20 @@ final class HeldReadsTest {
               () ->
                   client.definitions().list().stream().allMatch(one -> one.serving().isPresent()));
       conditions.awaitCurrent("pages", "totals", "copies", "mirror-old");
+      breakAndCorrectAKey();
       renameColumnAndDropTable();
       exposeHiddenValues(cluster);
     }
+  }
+
+  private void breakAndCorrectAKey() {
+    String[] results = {"shares", "owners-members", "share-pages"};
+    conditions.awaitCurrent(results);
+    database.execute("INSERT INTO shop.parts VALUES (2, 0)");
+    List.of(results).forEach(name -> conditions.await(name, INPUT_LOST));
+    conditions.awaitCurrent("totals", "mirror-parts");
+    database.execute("UPDATE shop.parts SET n = 3");
+    conditions.awaitCurrent(results);
   }
 
   private void renameColumnAndDropTable() {

@@ -90,6 +90,11 @@ record SignalNames(String cluster, DefinitionName definition, int generation) {
     return isSegment() ? topics().topic(members()) : results();
   }
 
+  /** The namespace of the {@link #table}. */
+  String tableNamespace() {
+    return namespaces().get(isSegment() ? members() : tables().getFirst());
+  }
+
   /** The tables of the results; the first is named like the definition. */
   List<TableName> tables() {
     TableName results = new TableName("results", definition.name());

@@ -64,6 +64,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
   private final SignalTypes types;
   private final SignalEpochs epochs;
   private final FirstLoadCheck firstLoad;
+  private final UnassignedRows unassigned;
   private final ResultSink sink;
   private final StreamsLoop loop;
   private final SignalMeters meters;
@@ -120,6 +121,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
     this.types = new SignalTypes(generation, context, counts::all);
     this.epochs = new SignalEpochs(generation, names, context);
     this.firstLoad = new FirstLoadCheck(names, inputs, context);
+    this.unassigned = new UnassignedRows(names, spec, context.client());
     this.loop = new StreamsLoop(names.application(), this, context);
 
     this.meters = new SignalMeters(names, context);
@@ -221,6 +223,9 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
   @Override
   public void look(KafkaStreams streams) throws ExecutionException, InterruptedException {
     copies.look(streams);
+    if (sink.ready()) {
+      unassigned.update(counts.all(), CLOCK.instant());
+    }
     try {
       sources.check();
       environment.update(topics);
@@ -329,6 +334,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
     }
     GenerationReport.Builder report = GenerationReport.newBuilder();
     new LostInput(plan.spec(), backup.losses()).addTo(report, events, CLOCK.millis());
+    unassigned.addTo(report);
     types.addTo(report, events);
     epochs.addTo(report, events);
     report.addParts(events).addAllParts(sink.parts()).setReady(sink.ready());
@@ -359,6 +365,8 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
             || SignalTopology.tracksRows(plan.spec());
     NextWork own =
         (hasState ? loop.nextWork(opened) : NextWork.NONE)
+            // A sleeping generation keeps its last report.
+            .and(NextWork.nowIf(!unassigned.read()))
             .and(new LostInput(plan.spec(), backup.losses()).nextWork(CLOCK.millis()));
     return epochs.loop().map(owner -> owner.nextWork(opened).and(own)).orElse(own);
   }

@@ -46,23 +46,27 @@ final class FailedRows {
   static ResultCondition unknownMember(String user) {
     return user.equals(SignalKey.UNASSIGNED)
         ? unassignedRows("the segment")
-        : incomplete(
+        : condition(
+            ResultCondition.Code.INCOMPLETE,
             "the membership of '%s' is unknown, because a row could not be evaluated"
                 .formatted(user));
   }
 
   private static ResultCondition unassignedRows(String definition) {
-    return incomplete(
+    return condition(
+        ResultCondition.Code.INPUT_LOST,
         "every result of %s may lack a row whose 'by' or 'user' could not be evaluated"
             .formatted(definition));
   }
 
-  private static ResultCondition incomplete(String problem) {
-    return ResultConditions.of(
-        ResultCondition.Code.INCOMPLETE, problem + "; 'byssus dead-letters' shows the row");
+  private static ResultCondition condition(ResultCondition.Code code, String problem) {
+    return ResultConditions.of(code, problem + "; 'byssus dead-letters' shows the row");
   }
 
-  /** Marks a read if the results in a namespace have the key {@link SignalKey#UNASSIGNED}. */
+  /**
+   * Marks a read if the results in a namespace have the key {@link SignalKey#UNASSIGNED}. The
+   * generation reports that too, but only some seconds later.
+   */
   CompletableFuture<Void> checkUnassigned(
       String name, String namespace, ReadOptions options, ResultAge age) {
     Boolean known =

@@ -1,5 +1,7 @@
 package io.byssus.signals.service;
 
+import static io.byssus.proto.kv.v1.ResultCondition.Code.INCOMPLETE;
+import static io.byssus.proto.kv.v1.ResultCondition.Code.INPUT_LOST;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -184,7 +186,7 @@ final class SignalServiceTest {
   }
 
   @Test
-  void everyKeyOfAnAggregateIsIncompleteWhileARowHasNoKey() {
+  void everyKeyOfAnAggregateIsMarkedWhileARowHasNoKey() {
     var stored = ListStoredDefinitionsResponse.newBuilder();
     stored
         .addDefinitionsBuilder()
@@ -198,7 +200,8 @@ final class SignalServiceTest {
     assertFalse(values.get(request.build(), Runnable::run).join().hasResultCondition());
 
     reads.failed.add(SignalKey.UNASSIGNED);
-    assertIncomplete(
+    assertCondition(
+        INPUT_LOST,
         "every result of a",
         values.get(request.build(), Runnable::run).join().getResultCondition());
   }
@@ -217,19 +220,20 @@ final class SignalServiceTest {
     reads.failed.add("bob");
     assertEquals(ResultConditions.NONE, query.apply("s"));
     reads.failed.add("ada");
-    assertIncomplete("the membership of 'ada'", query.apply("s"));
+    assertCondition(INCOMPLETE, "the membership of 'ada'", query.apply("s"));
     reads.failed.add(SignalKey.UNASSIGNED);
-    assertIncomplete("every result of s-members", query.apply("s-members"));
+    assertCondition(INPUT_LOST, "every result of s-members", query.apply("s-members"));
 
     reads.member = Failures.ROW.toJson();
     ListMembersResponse page =
         new MemberList(reads, ListMembersRequest.newBuilder().setSegment("s").build()).run().join();
     assertEquals(0, page.getMembersCount());
-    assertIncomplete("the membership of '0-0'", page.getResultCondition());
+    assertCondition(INCOMPLETE, "the membership of '0-0'", page.getResultCondition());
   }
 
-  private static void assertIncomplete(String reason, ResultCondition condition) {
-    assertEquals(ResultCondition.Code.INCOMPLETE, condition.getCode());
+  private static void assertCondition(
+      ResultCondition.Code code, String reason, ResultCondition condition) {
+    assertEquals(code, condition.getCode());
     assertTrue(condition.getReason().startsWith(reason), condition::getReason);
   }
 
