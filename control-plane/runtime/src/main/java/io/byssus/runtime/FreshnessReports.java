@@ -1,6 +1,7 @@
 package io.byssus.runtime;
 
 import com.google.common.collect.Sets;
+import io.byssus.clustermap.health.SkippedChanges;
 import io.byssus.model.ResultConditions;
 import io.byssus.proto.definitions.v1.Freshness;
 import io.byssus.proto.definitions.v1.Generation;
@@ -9,6 +10,7 @@ import io.byssus.proto.definitions.v1.InputFreshnessOrBuilder;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.internal.v1.FreshnessReport;
 import io.byssus.proto.internal.v1.FreshnessReportOrBuilder;
+import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.proto.kv.v1.ResultCondition;
 import io.byssus.proto.kv.v1.ResultCondition.Code;
 import java.time.Duration;
@@ -61,6 +63,15 @@ public final class FreshnessReports {
     boolean ofCapture = ResultConditions.needsOperator(last.getCode()) && !isStop(last.getCode());
     boolean uninformed = next.getCode() == Code.BEHIND || !ResultConditions.isSet(next);
     return last.getCode() == Code.HIDDEN_VALUES || (ofCapture && uninformed) ? last : next;
+  }
+
+  /** The reasons why any result of a generation can be wrong. */
+  public static Stream<String> lostInput(GenerationReport report) {
+    return Stream.concat(
+        Stream.of(report.getLostInput()).filter(cause -> !cause.isEmpty()),
+        report.getPartsList().stream()
+            .flatMap(part -> part.getWarningsList().stream())
+            .filter(warning -> warning.contains(SkippedChanges.MARKS_READS)));
   }
 
   /** Whether a code follows from the stored definitions, and not from a measurement. */

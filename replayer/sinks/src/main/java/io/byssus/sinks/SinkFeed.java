@@ -95,7 +95,7 @@ public final class SinkFeed {
     this.wanted = wanted;
     this.carrier = carrier;
     this.offsets = new CommittedOffsets(kafka);
-    this.missed = new MissedDeletions(kafka, wanted.names(), clock);
+    this.missed = new MissedDeletions(kafka, wanted.names(), clock, backup::addWarning);
     this.leases = new GroupLeases(kafka, group, clock);
   }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.clustermap.health.SkippedChanges;
 import io.byssus.kafka.EmbeddedKafka;
 import io.byssus.replayer.OffsetBackup;
 import io.byssus.runtime.kafka.KafkaClients;
@@ -293,6 +294,11 @@ class SinkLoopTest {
       assertEquals(
           captured ? "1 requests, 0 warnings" : "0 requests, 1 warnings",
           outcome.apply(catchUp(admin)));
+
+      var restarted =
+          new OffsetBackup(new KafkaClients(kafka.bootstrapServers()), "test", names.group());
+      restarted.loadWarnings();
+      assertTrue(restarted.warnings().getFirst().contains(SkippedChanges.MARKS_READS));
     }
   }
 

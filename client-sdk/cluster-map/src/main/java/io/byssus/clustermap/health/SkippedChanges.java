@@ -18,6 +18,12 @@ public record SkippedChanges(long fromMs, long toMs, String reason) {
   /** How long the warning is shown after the end of its period. */
   public static final Duration LIFETIME = Duration.ofDays(7);
 
+  /** In the reason of a loss that can make any result wrong while its warning is shown. */
+  public static final String MARKS_READS = "reads have the condition INPUT_LOST";
+
+  /** Like {@link #MARKS_READS}, for a warning that lasts as long as its generation. */
+  public static final String MARKS_READS_UNTIL_REBUILD = MARKS_READS + " until a rebuild";
+
   private static final String PREFIX = "changes may have been skipped ";
   private static final String LASTING = "results may be incomplete, because ";
   private static final Pattern WARNING =
@@ -47,12 +53,17 @@ public record SkippedChanges(long fromMs, long toMs, String reason) {
 
   /** Whether the warning is still shown. */
   public boolean isShown(long nowMs) {
-    return nowMs < toMs + LIFETIME.toMillis();
+    return needsRebuild() || nowMs < toMs + LIFETIME.toMillis();
+  }
+
+  private boolean needsRebuild() {
+    return reason.contains(MARKS_READS_UNTIL_REBUILD);
   }
 
   /** The text for a part's warnings. */
   public String warning() {
-    return summary() + ": " + reason + ". This warning ends a week after that period";
+    String end = needsRebuild() ? "with a rebuild" : "a week after that period";
+    return summary() + ": " + reason + ". This warning ends " + end;
   }
 
   /** The text that follows the {@link #warning} while stored results lack the changes. */

@@ -294,8 +294,7 @@ final class FreshnessBoard implements AutoCloseable {
             ownLosses.remove(number);
           }
           reports.all(number).stream()
-              .map(GenerationReport::getLostInput)
-              .filter(cause -> !cause.isEmpty())
+              .flatMap(FreshnessReports::lostInput)
               .findFirst()
               .ifPresent(cause -> ownLosses.put(number, one.obstacle(Code.INPUT_LOST, cause)));
         });

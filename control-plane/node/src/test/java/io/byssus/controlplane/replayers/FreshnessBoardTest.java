@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.clustermap.health.SkippedChanges;
 import io.byssus.controlplane.state.GenerationReports;
 import io.byssus.model.ResultConditions;
 import io.byssus.proto.definitions.v1.Freshness;
@@ -213,6 +214,23 @@ final class FreshnessBoardTest {
     send(SOURCE, nowMs, "");
     send(VIEW, nowMs, "");
     assertEquals(Code.CODE_UNSPECIFIED, code(ORDERS));
+  }
+
+  @Test
+  void aWarningAboutMissedDeletionsMarksReads() {
+    var view = GenerationReport.newBuilder().setGeneration(VIEW);
+    view.getFreshnessBuilder().setAsOfMs(99_000);
+    view.addPartsBuilder().addWarnings(new SkippedChanges(0, nowMs, "read again").warning());
+    reports.put("replayer-1", List.of(view.build()));
+    send(view);
+    assertEquals(Code.CODE_UNSPECIFIED, code(ORDERS));
+
+    var loss = new SkippedChanges(0, nowMs, SkippedChanges.MARKS_READS_UNTIL_REBUILD);
+    assertTrue(loss.isShown(nowMs + 2 * SkippedChanges.LIFETIME.toMillis()));
+    view.addPartsBuilder().addWarnings(loss.warning());
+    reports.put("replayer-1", List.of(view.build()));
+    send(view);
+    assertEquals(Code.INPUT_LOST, code(ORDERS));
   }
 
   @Test

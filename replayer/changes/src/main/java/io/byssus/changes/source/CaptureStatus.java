@@ -54,7 +54,6 @@ final class CaptureStatus {
 
   private final LongAdder records = new LongAdder();
   private final Map<TableName, String> leftOut = new ConcurrentHashMap<>();
-  private final Map<TableName, String> incomplete = new ConcurrentHashMap<>();
   private final Map<TableName, String> failing = new ConcurrentHashMap<>();
   private final Map<TableName, String> restarting = new ConcurrentHashMap<>();
   private final Map<TableName, String> suspects = new ConcurrentHashMap<>();
@@ -116,7 +115,7 @@ final class CaptureStatus {
 
   /** Starts over with the result of checking the database. */
   void found(DatabaseCheck database) {
-    List.of(leftOut, incomplete, failing, restarting, suspects).forEach(Map::clear);
+    List.of(leftOut, failing, restarting, suspects).forEach(Map::clear);
     leftOut.putAll(database.leftOut());
     warnings = List.copyOf(database.warnings());
     existing.addAll(database.tables().values());
@@ -254,11 +253,6 @@ final class CaptureStatus {
     return leftOut.getOrDefault(table, "").contains(DefinitionHealth.WITHHELD);
   }
 
-  /** Some rows of a table cannot be captured. */
-  void incomplete(TableName table, String why) {
-    incomplete.put(table, why);
-  }
-
   /** Sets the error of a table's snapshot. */
   void failing(TableName table, String error) {
     failing.put(table, error);
@@ -298,7 +292,7 @@ final class CaptureStatus {
 
   /** A table is gone or was redefined, so that earlier findings no longer apply. */
   void forget(TableName table) {
-    List.of(leftOut, incomplete, failing, suspects).forEach(findings -> findings.remove(table));
+    List.of(leftOut, failing, suspects).forEach(findings -> findings.remove(table));
   }
 
   List<PartStatus> parts() {
@@ -326,7 +320,7 @@ final class CaptureStatus {
       capture.addWarnings(NO_TABLES);
     }
     List<TableName> affected =
-        Stream.of(leftOut, incomplete, failing, restarting, suspects)
+        Stream.of(leftOut, failing, restarting, suspects)
             .flatMap(
                 findings ->
                     findings.keySet().stream().sorted(Comparator.comparing(TableName::toString)))
@@ -344,7 +338,7 @@ final class CaptureStatus {
 
   private PartStatus part(TableName table) {
     String error =
-        Stream.of(leftOut, failing, restarting, incomplete)
+        Stream.of(leftOut, failing, restarting)
             .map(errors -> errors.get(table))
             .filter(Objects::nonNull)
             .findFirst()

@@ -99,10 +99,7 @@ public final class ChangeSourceTask extends SourceTask {
     topics = clients.topics();
     out =
         new TopicRecords(
-            topics,
-            status,
-            table -> holds.columns().missing(table),
-            () -> ClusterClients.format(config));
+            topics, table -> holds.columns().missing(table), () -> ClusterClients.format(config));
     stream = ChangeStream.partition(config);
     requests = clients.requests();
     ColumnHistoryTopic history = clients.history();

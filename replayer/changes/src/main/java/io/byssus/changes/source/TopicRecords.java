@@ -2,7 +2,6 @@ package io.byssus.changes.source;
 
 import com.google.common.collect.Sets;
 import io.byssus.model.Formats;
-import io.byssus.model.Limits;
 import io.byssus.tables.CaptureJson;
 import io.byssus.tables.ControlRecords;
 import io.byssus.tables.Cut;
@@ -37,7 +36,6 @@ final class TopicRecords {
   record Position(Map<String, ?> source, Map<String, ?> offset) {}
 
   private final TableTopics topics;
-  private final CaptureStatus status;
   private final Function<TableName, Set<String>> missing;
   private final IntSupplier format;
   private Position reported;
@@ -46,15 +44,10 @@ final class TopicRecords {
    * @param missing returns the columns that a table had earlier, and no longer has
    * @param format returns the cluster format, which can rise while a task runs
    */
-  TopicRecords(
-      TableTopics topics,
-      CaptureStatus status,
-      Function<TableName, Set<String>> missing,
-      IntSupplier format) {
+  TopicRecords(TableTopics topics, Function<TableName, Set<String>> missing, IntSupplier format) {
     this.format = format;
     this.missing = missing;
     this.topics = topics;
-    this.status = status;
   }
 
   /**
@@ -71,12 +64,6 @@ final class TopicRecords {
   int row(Change change, Set<String> lacking, Position position, List<SourceRecord> records) {
     TableName table = change.source().table();
     RowKey rowKey = change.row().key();
-    if (rowKey.bytes() > Limits.MAX_KEY_BYTES) {
-      status.incomplete(
-          table,
-          "rows whose primary key has more than " + Limits.MAX_KEY_BYTES + " bytes are skipped");
-      return 0;
-    }
     String topic = topics.topic(table);
     int partition = rowKey.partition(topics.partitions());
     byte[] json = change.row().keyJson();

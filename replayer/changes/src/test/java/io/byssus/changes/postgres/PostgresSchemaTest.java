@@ -51,6 +51,18 @@ class PostgresSchemaTest {
   }
 
   @Test
+  void rowsWithKeysAboveTheStoresLimitAreCaptured() throws Exception {
+    String insert = "INSERT INTO long_keys VALUES (repeat('%s', 50000), 0, noise(1, 300))";
+    server.execute(
+        "CREATE TABLE long_keys (k text PRIMARY KEY, n int, large text)", insert.formatted("a"));
+    try (var mirrors = new Mirrors(server, "public.long_keys").awaitReady()) {
+      server.execute(insert.formatted("b"), insert.formatted("c"), "UPDATE long_keys SET n = 1");
+      server.execute("DELETE FROM long_keys WHERE k LIKE 'b%'");
+      assertEquals(2, mirrors.awaitEqual(server, "public.long_keys"));
+    }
+  }
+
+  @Test
   void rowsAreReadByKeyWithTheOperatorsOfTheIndex() throws Exception {
     server.administer(
         """

@@ -228,7 +228,7 @@ final class CopyModel {
     private final TableTopics topics = new ModelTopics(TABLE, () -> topicEnd);
     private final CaptureStatus status = CaptureStatus.start("model");
     private final TopicRecords out =
-        new TopicRecords(topics, status, any -> Set.of(), () -> Formats.HIGHEST);
+        new TopicRecords(topics, any -> Set.of(), () -> Formats.HIGHEST);
     private final CopyProgress progress = new CopyProgress(offsets.getOrDefault(STREAM, Map.of()));
     private final DueCopies due = new DueCopies(() -> nanos, progress);
     private final TableCopies copies;

@@ -65,7 +65,7 @@ final class MissingTableTest {
             database,
             topics,
             null,
-            new TopicRecords(topics, status, any -> Set.of(), () -> Formats.HIGHEST),
+            new TopicRecords(topics, any -> Set.of(), () -> Formats.HIGHEST),
             status,
             new DueCopies(() -> 0, new CopyProgress(Map.of())),
             new SnapshotRate(0, 1, () -> 0),

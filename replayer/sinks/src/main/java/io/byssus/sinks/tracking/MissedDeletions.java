@@ -20,8 +20,6 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InterruptException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Detects partitions in which compaction may have removed deletions while their group was stopped
@@ -29,14 +27,20 @@ import org.slf4j.LoggerFactory;
  * {@link #isUnrepaired}.
  */
 public final class MissedDeletions {
+  private static final String CAUSE =
+      "processing fell more than a week behind, so Kafka may have compacted deletions before they"
+          + " were read, and deleted rows may remain";
+
+  private static final String REQUESTED =
+      CAUSE + " until the requested snapshots have ended; " + SkippedChanges.MARKS_READS;
+
   /** The warning for a partition that {@link #isUnrepaired}. */
   public static final String WARNING =
-      "processing fell more than a week behind, so Kafka may have compacted deletions before they"
-          + " were read, and deleted rows may remain. If this is a sink that copies results, delete"
-          + " it and apply it again. Rebuild any other definition; a notifying webhook needs"
-          + " 'replay: true' to send the deletions";
-
-  private static final Logger log = LoggerFactory.getLogger(MissedDeletions.class);
+      CAUSE
+          + "; "
+          + SkippedChanges.MARKS_READS_UNTIL_REBUILD
+          + ". If this is a sink that copies results, delete it and apply it again. A notifying"
+          + " webhook needs 'replay: true' to send the deletions";
 
   /** Kafka does not compact records younger than this. */
   public static final Duration COMPACTION_LAG = Duration.ofDays(7);
@@ -50,12 +54,8 @@ public final class MissedDeletions {
   /** The last commit of each partition. A detected loss counts as one, so it is handled once. */
   private final Map<TopicPartition, Saved> commits = new ConcurrentHashMap<>();
 
-  public MissedDeletions(KafkaClients kafka, ChangeTopics topics, Clock clock) {
-    this(kafka, topics, clock, skipped -> {});
-  }
-
-  /** {@code store} receives each loss that no snapshot repairs, before any further commit. */
-  MissedDeletions(
+  /** {@code store} receives each loss before any further commit. */
+  public MissedDeletions(
       KafkaClients kafka,
       ChangeTopics topics,
       Clock clock,
@@ -132,15 +132,12 @@ public final class MissedDeletions {
     if (affected.isEmpty()) {
       return;
     }
+    long sinceMs =
+        affected.stream().mapToLong(one -> commits.get(one).timestampMs()).min().orElseThrow();
     if (consumer.listTopics().containsKey(topics.requests())) {
-      log.warn(
-          "Requesting new table snapshots, because Kafka compaction may have removed deletions from"
-              + " {} before they were read",
-          affected);
+      store.accept(new SkippedChanges(sinceMs, clock.millis(), REQUESTED));
       request(affected);
     } else {
-      long sinceMs =
-          affected.stream().mapToLong(one -> commits.get(one).timestampMs()).min().orElseThrow();
       store.accept(new SkippedChanges(sinceMs, clock.millis(), WARNING));
       unrepaired.addAll(affected);
     }
