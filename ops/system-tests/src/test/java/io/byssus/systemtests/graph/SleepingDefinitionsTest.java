@@ -36,9 +36,11 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Definitions that sleep after a second, on three replayers, one of which is reserved. */
 @Tag("slow")
+@ResourceLock("change source test.shop")
 final class SleepingDefinitionsTest {
   private static final String DEFINITIONS =
       """

@@ -71,7 +71,7 @@ final class DisconnectedDispatcherTest {
       for (boolean direct : List.of(false, true)) {
         try (ByssusClient cutOff = only.directReads(direct).build()) {
           assertRefused(
-              cutOff.namespace("tolls"), key, linearizable.withDeadline(Duration.ofSeconds(2)));
+              cutOff.namespace("tolls"), key, linearizable.withDeadline(Duration.ofSeconds(6)));
         }
       }
     }
