@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 public final class FieldPaths {
   private final Set<List<String>> named = new HashSet<>();
   private final Set<List<String>> whole = new HashSet<>();
+  private final Set<List<String>> tested = new HashSet<>();
 
   /** Analyses an expression. */
   public FieldPaths(CelExpression expression, String variable) {
@@ -39,6 +40,11 @@ public final class FieldPaths {
     return named.stream().map(path -> path.get(0)).collect(Collectors.toSet());
   }
 
+  /** The {@link #named} fields, except those for whose absence it allows. */
+  public Set<List<String>> needed() {
+    return Sets.difference(named, tested);
+  }
+
   /** The values that it uses with all of their fields. */
   public Set<List<String>> whole() {
     return whole;
@@ -51,7 +57,11 @@ public final class FieldPaths {
       case SELECT -> {
         var fields =
             select(visit(expression.select().operand(), scope), expression.select().field());
-        yield expression.select().testOnly() ? Set.of() : fields;
+        if (expression.select().testOnly()) {
+          test(fields);
+          yield Set.of();
+        }
+        yield fields;
       }
       case CALL -> call(expression.call(), scope);
       case COMPREHENSION -> comprehension(expression.comprehension(), scope);
@@ -77,6 +87,11 @@ public final class FieldPaths {
     return fields;
   }
 
+  private Set<List<String>> test(Set<List<String>> fields) {
+    tested.addAll(fields);
+    return fields;
+  }
+
   private Set<List<String>> use(Set<List<String>> paths) {
     whole.addAll(paths);
     return Set.of();
@@ -92,6 +107,7 @@ public final class FieldPaths {
           constant
               ? FieldCheck.text(call.args().get(1))
                   .map(field -> select(operands, field))
+                  .map(fields -> call.function().contains("?") ? test(fields) : fields)
                   .orElse(operands)
               : use(operands);
       case "_+_", "_?_:_", "or", "orValue", "value" -> operands;

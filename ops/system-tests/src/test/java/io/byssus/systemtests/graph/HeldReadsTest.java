@@ -8,13 +8,16 @@ import static io.byssus.client.ResultCondition.Code.TABLE_MISSING;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.client.After;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.Key;
 import io.byssus.client.RefusedException;
 import io.byssus.client.ScanAll;
 import io.byssus.client.changes.ChangeKind;
 import io.byssus.client.changes.DatabaseChange;
+import io.byssus.client.definitions.DefinitionDescription;
 import io.byssus.cluster.ClusterProcesses;
 import io.byssus.cluster.NodeRole;
 import io.byssus.mariadb.EmbeddedMariaDb;
@@ -56,12 +59,27 @@ final class HeldReadsTest {
       {apiVersion: byssus/v1, kind: View, metadata: {name: share-pages},
         spec: {from: Aggregate/shares, document: {count: row.count}}}
       ---
+      {apiVersion: byssus/v1, kind: View, metadata: {name: whole},
+        spec: {from: holding, table: shop.counter, partitions: 1}}
+      ---
+      {apiVersion: byssus/v1, kind: View, metadata: {name: indexed}, spec: {from: holding,
+        table: shop.counter, partitions: 1, indexes: [{name: by-n, by: n}]}}
+      ---
+      {apiVersion: byssus/v1, kind: Aggregate, metadata: {name: whole-totals}, spec: {from: View/whole,
+        by: row.id, partitions: 1, values: [{name: n, compute: sum, of: row.n}]}}
+      ---
+      {apiVersion: byssus/v1, kind: View, metadata: {name: whole-pages},
+        spec: {from: View/whole, where: row.n > 0, document: {id: row.id}}}
+      ---
       {apiVersion: byssus/v1, kind: View, metadata: {name: cards},
         spec: {from: holding, table: shop.notes, partitions: 1, document: {id: row.id}}}
       ---
       {apiVersion: byssus/v1, kind: View, metadata: {name: copies},
         spec: {from: View/cards, document: {id: row.id}}}
       """;
+
+  private static final After NOW = After.now().withTimeout(Duration.ofMinutes(2));
+  private static final String TOTAL = "{\"count\":1,\"n\":7}";
 
   private ByssusClient client;
   private EmbeddedMariaDb database;
@@ -120,7 +138,12 @@ final class HeldReadsTest {
     conditions.assertCommandsReport(COLUMN_MISSING, "no longer has the column n");
     conditions.await("mirror-old", TABLE_MISSING);
     conditions.assertWaitFails("mirror-old", TABLE_MISSING, "shop.old");
-    conditions.awaitCurrent("mirror-counter", "mirror-notes", "copies");
+    conditions.awaitCurrent("mirror-counter", "mirror-notes", "copies", "whole");
+    conditions.assertWaitFails("indexed", COLUMN_MISSING, "no longer has the column n");
+    for (String result : List.of(total("whole-totals"), wholePage())) {
+      assertTrue(result.contains("EVALUATION_FAILED"), result);
+    }
+    rebuildWhileHeld();
 
     int generation =
         client.definitions().get("ChangeSource", "holding").serving().orElseThrow().number();
@@ -148,7 +171,37 @@ final class HeldReadsTest {
 
     database.execute("ALTER TABLE shop.counter RENAME COLUMN m TO n");
     conditions.awaitCommits("totals");
-    conditions.awaitCurrent("pages", "totals");
+    conditions.awaitCurrent("pages", "totals", "indexed");
+    assertEquals(TOTAL, total("whole-totals"));
+    assertEquals("{\"id\":1}", wholePage());
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(2))
+        .until(this::totals, found -> found.current().equals(found.serving()));
+    assertEquals(TOTAL, total("totals"));
+  }
+
+  private void rebuildWhileHeld() {
+    String yaml = totals().serving().orElseThrow().yaml();
+    client.definitions().apply(yaml.replace("row.n", "(row.n)"));
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .until(
+            () ->
+                totals().current().orElseThrow().parts().stream()
+                    .anyMatch(part -> part.error().contains("no longer has the column n")));
+    assertEquals(TOTAL, client.signals().values("totals", "1").values());
+  }
+
+  private DefinitionDescription totals() {
+    return client.definitions().get("Aggregate", "totals");
+  }
+
+  private String total(String aggregate) {
+    return client.signals().after(NOW).values(aggregate, "1").values();
+  }
+
+  private String wholePage() {
+    return client.views().get("whole-pages", Key.of("1"), NOW).orElseThrow().valueUtf8();
   }
 
   private void exposeHiddenValues(TestCluster cluster) throws Exception {

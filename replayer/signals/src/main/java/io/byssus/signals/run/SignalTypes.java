@@ -7,16 +7,21 @@ import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.signals.spec.AggregateSpec;
 import io.byssus.signals.spec.EventSpec;
+import io.byssus.signals.spec.SpecColumns;
 import io.byssus.signals.spec.SpecTypes;
 import io.byssus.signals.spec.TypeWarnings;
 import io.byssus.tables.SourceDatabases;
 import io.byssus.tables.TableInput;
+import io.byssus.tables.TableKind.Trait;
 import io.byssus.tables.types.StoredTypes;
+import io.byssus.tables.types.TableType;
 import io.byssus.tables.types.TypeAgreement;
 import io.byssus.tables.types.Values;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,13 +63,25 @@ final class SignalTypes implements AutoCloseable {
 
   /** See {@link TypeAgreement#agree}. */
   Optional<StoredTypes> agree() {
-    types = agreement.agree(() -> SpecTypes.derive(spec, agreement.current(spec.inputTables())));
+    types = agreement.agree(this::propose);
     String key = spec instanceof AggregateSpec ? "the group key" : "the user";
     keyWarning =
         types.flatMap(known -> Values.collationWarning(key, known.results().firstKey())).stream()
             .toList();
     startChecks();
     return types;
+  }
+
+  private StoredTypes propose() {
+    Map<String, TableType> current = agreement.current(spec.inputTables());
+    var used = SpecColumns.of(spec);
+    for (TableInput table : spec.inputTables()) {
+      if (!table.isDerived() || Trait.DOCUMENTS.holdsFor(table.from())) {
+        Set<String> named = used.get(table.from()).get(table.table()).named();
+        agreement.requireFormerColumns(table, current.get(StoredTypes.name(table)), named);
+      }
+    }
+    return SpecTypes.derive(spec, current);
   }
 
   private synchronized void startChecks() {

@@ -40,7 +40,24 @@ public final class SpecColumns {
         : Set.of();
   }
 
+  /** The fields of a table's rows that must not be absent. See {@link FieldPaths#needed}. */
+  public static Set<List<String>> needed(EventSpec spec, EventSource source) {
+    Set<List<String>> needed = new HashSet<>();
+    uses(spec, source).forEach(use -> needed.addAll(use.needed()));
+    return needed;
+  }
+
   private static ColumnUse of(EventSpec spec, EventSource source) {
+    Set<String> named = new HashSet<>();
+    boolean whole = source.function().isPresent() || !spec.followsRows();
+    for (FieldPaths use : uses(spec, source)) {
+      named.addAll(use.fields());
+      whole |= use.whole().contains(List.of());
+    }
+    return new ColumnUse(named, whole);
+  }
+
+  private static List<FieldPaths> uses(EventSpec spec, EventSource source) {
     Optional<String> by =
         spec instanceof AggregateSpec aggregate ? aggregate.by() : Optional.empty();
     List<String> expressions = new ArrayList<>(List.of(source.where(), by.orElse(source.user())));
@@ -49,7 +66,7 @@ public final class SpecColumns {
     if (source.mode() == TableSource.Mode.ROWS) {
       expressions.add(source.time().expression());
     }
-    Set<String> named = new HashSet<>();
+    List<FieldPaths> uses = new ArrayList<>();
     switch (spec) {
       case AggregateSpec aggregate ->
           aggregate.values().forEach(value -> expressions.add(value.of()));
@@ -65,23 +82,20 @@ public final class SpecColumns {
                 Stream.concat(TableSource.ROW_VARIABLES.stream(), Stream.of(SignalSpec.JOINED))
                     .toList());
         if (signal.events().contains(source)) {
-          named.addAll(new FieldPaths(value, CelExpression.EVENT).fields());
+          uses.add(new FieldPaths(value, CelExpression.EVENT));
           signal.join().map(SignalJoin::to).ifPresent(expressions::add);
         }
         if (signal.join().filter(join -> join.source().equals(source)).isPresent()) {
-          named.addAll(new FieldPaths(value, SignalSpec.JOINED).fields());
+          uses.add(new FieldPaths(value, SignalSpec.JOINED));
         }
       }
     }
-    boolean whole = source.function().isPresent() || !spec.followsRows();
     for (String text : expressions) {
       var expression = new CelExpression(text, TableSource.ROW_VARIABLES);
       for (String variable : List.of(TableSource.ROW, CelExpression.EVENT)) {
-        var paths = new FieldPaths(expression, variable);
-        named.addAll(paths.fields());
-        whole |= paths.whole().contains(List.of());
+        uses.add(new FieldPaths(expression, variable));
       }
     }
-    return new ColumnUse(named, whole);
+    return uses;
   }
 }

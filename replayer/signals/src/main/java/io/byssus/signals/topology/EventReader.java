@@ -52,14 +52,13 @@ final class EventReader {
 
   private final EventSource source;
   private final FailurePolicy failures;
-  private final String name;
+  private final RowConverter converter;
   private final String idPrefix;
   private final Clock clock;
   private final Optional<ProtobufEvents> protobuf;
   private final Optional<RegistryDecoder> registry;
   private final Optional<EventFunction> function;
   private final List<Condition> conditions;
-  private final String userSetting;
   private final KeyReader user;
   private final CelExpression time;
   private final TimeFormat timeFormat;
@@ -78,7 +77,7 @@ final class EventReader {
     List<EventSource> events = plan.spec().events();
     this.source = source;
     this.failures = new FailurePolicy(plan.spec(), source);
-    this.name = source.name();
+    this.converter = new RowConverter(plan.spec(), source);
     // Search 7 and booking 7 are different events, and so are offset 7 of one topic and another.
     this.idPrefix = events.size() > 1 && events.contains(source) ? source.name() + "/" : "";
     this.clock = clock;
@@ -91,7 +90,6 @@ final class EventReader {
             .filter(text -> !text.equals("true"))
             .map(text -> new Condition(text, source))
             .toList();
-    this.userSetting = plan.spec().hasUsers() ? "user" : "by";
     ValueType userType =
         events.contains(source) ? SpecTypes.user(plan.spec()) : KeyReader.joinKeyType(plan.spec());
     this.user =
@@ -232,7 +230,7 @@ final class EventReader {
       throw new BadEventException(problem.get());
     }
     if (function.isEmpty()) {
-      source.type().ifPresent(type -> type.row().convert(event));
+      converter.convert(event);
       return evaluate(event, kafka, defaultId, timeMs, problem);
     }
     List<ReadEvent> read = new ArrayList<>();
@@ -286,7 +284,7 @@ final class EventReader {
             CelExpression.KAFKA,
             kafka,
             CelExpression.SOURCE,
-            name);
+            source.name());
     Optional<String> failure = problem;
     try {
       for (Condition condition : conditions) {
@@ -305,7 +303,8 @@ final class EventReader {
       return List.of();
     } else if (whose.isEmpty()) {
       throw new BadEventException(
-          "its %s is empty; check the '%s' expression".formatted(user.what(), userSetting));
+          "its %s is empty; check the '%s' expression"
+              .formatted(user.what(), failures.spec().hasUsers() ? "user" : "by"));
     }
     Object at =
         timeMs.isPresent()

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.byssus.expressions.JsonValues;
 import io.byssus.expressions.ValueType;
 import io.byssus.model.ErrorValue;
+import io.byssus.tables.types.AbsentColumns;
 import io.byssus.tables.types.TableType;
 import io.byssus.views.pipeline.RowFilter.Verdict;
 import io.byssus.views.spec.ViewJoin;
@@ -43,6 +44,7 @@ public final class ViewPlan {
   private final List<Link> links = new ArrayList<>();
   private final List<JoinNode> nodes = new ArrayList<>();
   private final Optional<RowFilter> having;
+  private final List<AbsentColumns> absent;
   private final LongAdder filterFailures = new LongAdder();
   private final LongAdder unknownKeys = new LongAdder();
   private volatile String filterProblem = "";
@@ -75,6 +77,11 @@ public final class ViewPlan {
     nodes.add(root);
     Iterator<JoinKey> keys = layout.joins().iterator();
     spec.joins().forEach(join -> add(root, join, keys));
+    var used = new UsedColumns(spec, layout);
+    absent =
+        tables.stream()
+            .map(table -> new AbsentColumns(table.input(), layout.type(table), used.needed(table)))
+            .toList();
   }
 
   private void add(JoinNode above, ViewJoin join, Iterator<JoinKey> keys) {
@@ -189,6 +196,7 @@ public final class ViewPlan {
     Optional<TableType> type = layout.type(name);
     if (type.isPresent()) {
       type.get().row().convert(row);
+      absent.get(table).mark(row);
     } else {
       layout.numbers(name).parse(row);
     }

@@ -67,6 +67,31 @@ final class UsedColumnsTest {
         new UsedColumns(spec, ViewLayout.plain(spec)).of(source));
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      quoteCharacter = '~',
+      textBlock =
+          """
+          ~~;                          state;      state;  ~~
+          ~~;                          buyer.city; ~~;     city
+          document: {who: row.buyer},; who.city;   ~~;     city
+          document: {city: row.town},; city;       town;   ~~
+          """)
+  void anIndexNamesTheColumnsOfWholeRows(String document, String by, String orders, String users) {
+    ViewSpec spec =
+        Definitions.readStored(
+            """
+            {apiVersion: byssus/v1, kind: View, metadata: {name: v}, spec: {from: s, table: d.orders,
+              %s joins: [{name: buyer, one: d.users, by: user}], indexes: [{name: i, by: %s}]}}
+            """
+                .formatted(document, by),
+            ViewSpec.KIND);
+    var used = new UsedColumns(spec, ViewLayout.plain(spec));
+    assertEquals(use("user " + orders).named(), used.of(spec.root()).named());
+    assertEquals(use(users).named(), used.of(spec.joins().getFirst().table()).named());
+  }
+
   private static ColumnUse use(String names) {
     return new ColumnUse(
         Stream.of(names.split("[ *]", -1))
