@@ -1,5 +1,6 @@
 package io.byssus.systemtests.answers;
 
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -57,12 +58,17 @@ enum Table {
     return postgres ? types.get(column) : types.get(column).replace("text", "mediumtext");
   }
 
-  /** The statement that creates such a table. */
+  /**
+   * The statement that creates such a table. The masked column is first, because capture withholds
+   * a replaced table that has an unknown column before it, as after a rename that capture has
+   * missed.
+   */
   String create(String name, String constraint, boolean postgres) {
     return "CREATE TABLE %s (%s, CONSTRAINT %s PRIMARY KEY (id))"
         .formatted(
             name,
             columns().stream()
+                .sorted(Comparator.comparing(column -> !column.equals(SECRET)))
                 .map(column -> column + " " + type(column, postgres))
                 .collect(Collectors.joining(", ")),
             constraint);

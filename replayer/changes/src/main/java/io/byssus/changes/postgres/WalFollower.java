@@ -315,8 +315,13 @@ final class WalFollower implements AutoCloseable {
         : StaleColumns.NONE;
   }
 
+  /** A publication whose options have changed can omit changes of every table. */
   Set<TableName> unreportedDdl(Collection<TableName> tables) throws SQLException {
-    return session.quickly(() -> unreported.find(session, tracker, tables));
+    return session.quickly(
+        () ->
+            slot.history(session).equals(offset.history())
+                ? unreported.find(session, tracker, tables)
+                : Set.copyOf(tables));
   }
 
   /** Whether all transactions that committed before an LSN were returned. */

@@ -51,6 +51,30 @@ class PostgresRereadTest {
     server.execute(PostgresDifferentialTest.SETUP);
   }
 
+  @Test
+  void noCutIncludesATransactionWhoseUpdatesWereNotPublished() throws Exception {
+    server.execute(
+        "CREATE SCHEMA omitted; SET search_path = omitted",
+        "CREATE TABLE a (id int PRIMARY KEY, n int); INSERT INTO a VALUES (1, 1)",
+        "CREATE TABLE b (id int PRIMARY KEY, n int); INSERT INTO b VALUES (1, -1)");
+    try (var mirrors = new Mirrors(server, "omitted.*").awaitReady()) {
+      var sums = new CutSums(mirrors, "omitted.a", "omitted.b");
+      sums.await(1);
+      String publish = "ALTER PUBLICATION " + mirrors.slot() + " SET (publish = '%s')";
+      // Several times, because the periodic check of the catalog may come first.
+      for (int id = 2; id <= 5; id++) {
+        mirrors.failures.clear();
+        server.administer(
+            publish.formatted("insert")
+                + "; INSERT INTO omitted.a VALUES (%d, 1); UPDATE omitted.b SET n = n - 1"
+                    .formatted(id));
+        mirrors.untilEquals(false, mirrors.failures::isEmpty);
+        server.administer(publish.formatted("insert, update, delete, truncate"));
+        sums.await(id);
+      }
+    }
+  }
+
   private static ColumnUse use(String... columns) {
     return new ColumnUse(Set.of(columns), false);
   }
