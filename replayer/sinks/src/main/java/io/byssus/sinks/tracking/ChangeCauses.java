@@ -37,7 +37,7 @@ final class ChangeCauses {
     NOTHING,
     /** A snapshot with another schema has begun. */
     MIGRATION,
-    /** Capture has skipped changes, so a snapshot's unknown rows were inserted meanwhile. */
+    /** Capture has skipped changes, so a snapshot's differences can be changes. */
     GAP
   }
 
@@ -100,9 +100,8 @@ final class ChangeCauses {
     }
     // An unknown row need not be new if compaction may have removed its earlier records.
     boolean comparable = existed || ageMs < MissedDeletions.COMPACTION_LAG.toMillis();
-    boolean changed =
-        !schemaDigest.isEmpty()
-            || (existed ? held && differs.getAsBoolean() : held || pending == Pending.GAP);
+    boolean missed = held || pending == Pending.GAP;
+    boolean changed = !schemaDigest.isEmpty() || (missed && (!existed || differs.getAsBoolean()));
     return comparable && changed ? Cause.CHANGE : Cause.SNAPSHOT;
   }
 

@@ -95,7 +95,7 @@ class RowTrackerTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void anUnknownRowWithAnotherSchemaIsNewOnlyAfterAGap(boolean gap) {
+  void aRowWithAnotherSchemaIsAChangeOnlyAfterAGap(boolean gap) {
     List<Cause> causes = new ArrayList<>();
     var store = new MemoryStore();
     byte[] endKey = ControlRecords.endOfSnapshotKey(List.of());
@@ -121,7 +121,7 @@ class RowTrackerTest {
           .apply(records.get(offset).get(0), records.get(offset).get(1), offset, 0, 0);
     }
     assertEquals(5, causes.size());
-    assertEquals(gap ? 3 : -1, causes.indexOf(Cause.CHANGE));
+    assertEquals(gap ? 2 : -1, causes.indexOf(Cause.CHANGE));
     assertEquals(gap ? 3 : -1, causes.lastIndexOf(Cause.CHANGE));
   }
 
