@@ -229,8 +229,9 @@ final class Shop implements AutoCloseable {
     String sql = reader.query.replace("{s}", from).replace("{key}", key);
     try (Statement statement = session.createStatement();
         ResultSet result = statement.executeQuery(sql)) {
+      int keyColumn = result.getMetaData().getColumnLabel(1).endsWith(Table.SECRET) ? 2 : 1;
       while (result.next()) {
-        rows.put(result.getInt(1), Values.of(result, sql.startsWith("SELECT *") ? 1 : 2));
+        rows.put(result.getInt(keyColumn), Values.of(result, sql.startsWith("SELECT *") ? 1 : 2));
       }
     }
     return rows;
