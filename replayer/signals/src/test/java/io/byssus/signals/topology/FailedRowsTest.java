@@ -5,16 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.model.ErrorValue;
-import io.byssus.signals.epochs.Draft;
 import io.byssus.signals.state.PartitionState;
-import io.byssus.tables.TableRecord;
-import io.byssus.tables.TableRecordReader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,104 +18,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The results that depend on a row which cannot be evaluated are errors until it is corrected. */
 final class FailedRowsTest {
-  private static final long BEGIN_MS = 1_700_000_000_000L;
   private static final String FROM = "from: shop, table: shop.rows, ";
   private static final String SUM = "values: [{name: total, compute: sum, of: event.n}]";
   private static final String LARGE = new ErrorValue(ErrorValue.TOO_LARGE, "large").toJson();
 
   @TempDir private Path state;
 
-  /** One definition, and the tables that its results come to. */
-  static final class Run implements AutoCloseable {
-    private final ChainRun chain;
-    private final String topic;
-    private final boolean gated;
-    private final List<Map<String, String>> tables =
-        List.of(new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
-    private long nowMs = BEGIN_MS;
-
-    Run(String kind, String spec, Path state, int budget, boolean gated) {
-      String yaml =
-          "{apiVersion: byssus/v1, kind: %s, metadata: {name: test}, spec: {%s}}"
-              .formatted(kind, spec);
-      this.chain = new ChainRun(yaml, state, budget, gated);
-      this.topic = spec.contains("Aggregate/up") ? "Aggregate.up" : "shop.rows";
-      this.gated = gated;
-    }
-
-    /** Writes a row, or deletes it if {@code row} is null. */
-    void write(int id, String row) {
-      String json = row == null ? null : row.replace('\'', '"');
-      nowMs += 1_000;
-      chain
-          .trial("test")
-          .add(
-              topic,
-              topic.equals("shop.rows")
-                  ? TableLog.change(row == null ? "d" : "u", id, json, nowMs)
-                  : TableLog.result(id, json, nowMs));
-    }
-
-    /** Writes the record with which capture replaced a whole row up to release 5. */
-    void writeTooLarge(int id, int bytes) {
-      byte[] value = ("{\"op\":\"u\",\"after\":null,\"too_large\":" + bytes + "}").getBytes(UTF_8);
-      nowMs += 1_000;
-      chain.trial("test").add(topic, TableLog.record(TableLog.key(id), value, nowMs));
-    }
-
-    /** The values of a table by partition key, with ERROR for each error value. */
-    Map<String, String> table(int number) {
-      TopologyTrial trial = chain.trial("test");
-      trial.reach(gated ? Long.MIN_VALUE : nowMs + 100);
-      if (gated) {
-        trial
-            .drafts()
-            .forEach(
-                one ->
-                    apply(
-                        Draft.table(one.headers()),
-                        TableRecordReader.read(one.key(), one.value())));
-      } else {
-        trial.changes(number).forEach(change -> apply(number, change.record()));
-      }
-      return tables.get(number);
-    }
-
-    private void apply(int table, TableRecord record) {
-      if (record instanceof TableRecord.Written row) {
-        tables
-            .get(table)
-            .put(
-                row.key().partitionKey(),
-                row.row()
-                    .toStringUtf8()
-                    .replaceAll("\\{\"byssus_error\":\\{[^}]*}}", "ERROR")
-                    .replaceAll("\"(end|until)\":\"[^\"]*\",?|\"open\":\\w+,|\"", "")
-                    .replace(",}", "}"));
-      } else {
-        tables.get(table).remove(((TableRecord.Deleted) record).key().partitionKey());
-      }
-    }
-
-    void markFailures(boolean marks) {
-      chain.trial("test").markFailures(marks);
-    }
-
-    List<String> problems() {
-      return chain.trial("test").problems();
-    }
-
-    @Override
-    public void close() {
-      chain.close();
-    }
+  private TableRun run(String kind, String spec, boolean gated) {
+    return new TableRun(kind, spec, state, PartitionState.STEP_BUDGET, gated);
   }
 
-  private Run run(String kind, String spec, boolean gated) {
-    return new Run(kind, spec, state, PartitionState.STEP_BUDGET, gated);
-  }
-
-  private static void assertTable(String expected, Run run, int table) {
+  private static void assertTable(String expected, TableRun run, int table) {
     assertEquals(expected, run.table(table).toString());
   }
 
@@ -227,16 +135,16 @@ final class FailedRowsTest {
     try (var run = run("Session", FROM + "gap: 10s, " + SUM, false)) {
       String row = "{'user':'a','time':%d,'n':%s}";
       run.markFailures(false);
-      run.write(1, row.formatted(BEGIN_MS, 1));
-      run.write(2, row.formatted(BEGIN_MS, "'free'"));
+      run.write(1, row.formatted(TableRun.BEGIN_MS, 1));
+      run.write(2, row.formatted(TableRun.BEGIN_MS, "'free'"));
       assertTable("{a={count:2,total:1}}", run, 0);
       assertEquals(1, run.problems().size());
 
       run.markFailures(true);
-      run.write(3, row.formatted(BEGIN_MS, "'free'"));
-      run.write(2, row.formatted(BEGIN_MS, 2));
+      run.write(3, row.formatted(TableRun.BEGIN_MS, "'free'"));
+      run.write(2, row.formatted(TableRun.BEGIN_MS, 2));
       assertTable("{a={count:3,total:ERROR}}", run, 0);
-      run.write(3, row.formatted(BEGIN_MS, 4));
+      run.write(3, row.formatted(TableRun.BEGIN_MS, 4));
       assertTable("{a={count:3,total:7}}", run, 0);
     }
   }
@@ -247,7 +155,8 @@ final class FailedRowsTest {
     String value = "value: \"size(joined) == 0 ? 0 : joined[0].n\"";
     try (var run = run("Signal", "topic: clicks, join: {" + FROM + join + "}, " + value, false)) {
       run.markFailures(false);
-      run.chain.add("clicks", "{\"user\":\"a\",\"k\":7,\"time\":" + (BEGIN_MS + 60_000) + "}");
+      run.chain.add(
+          "clicks", "{\"user\":\"a\",\"k\":7,\"time\":" + (TableRun.BEGIN_MS + 60_000) + "}");
       run.write(1, "{'k':7,'d':1,'n':2}");
       run.write(2, "{'k':7,'d':0,'n':3}");
       assertTable("{a={value:2}}", run, 0);
@@ -332,9 +241,9 @@ final class FailedRowsTest {
       byte[] key = "{\"id\":\"byssus_error\"}".getBytes(UTF_8);
       byte[] row = ("{\"op\":\"u\",\"after\":{\"count\":" + LARGE + "}}").getBytes(UTF_8);
       run.write(1, "{'count':1}");
-      run.chain.trial("test").add("Aggregate.up", TableLog.record(key, row, BEGIN_MS));
+      run.chain.trial("test").add("Aggregate.up", TableLog.record(key, row, TableRun.BEGIN_MS));
       assertTable("{all={count:ERROR}}", run, 0);
-      run.chain.trial("test").add("Aggregate.up", TableLog.record(key, null, BEGIN_MS));
+      run.chain.trial("test").add("Aggregate.up", TableLog.record(key, null, TableRun.BEGIN_MS));
       assertTable("{all={count:1}}", run, 0);
     }
   }
@@ -342,12 +251,12 @@ final class FailedRowsTest {
   @Test
   void aWindowOfResultsHasAnUnassignedRowUntilItIsCorrected() {
     try (var run = run("Aggregate", "from: Aggregate/up, by: event.k, over: [1h]", false)) {
-      run.write(1, "{'k':" + LARGE + ",'time':" + BEGIN_MS + "}");
+      run.write(1, "{'k':" + LARGE + ",'time':" + TableRun.BEGIN_MS + "}");
       run.write(2, "{'k':'a','time':" + LARGE + "}");
       assertTable("{byssus_error={count_1h:ERROR}}", run, 0);
       run.write(1, null);
       assertTable("{byssus_error={count_1h:ERROR}}", run, 0);
-      run.write(2, "{'k':'a','time':" + BEGIN_MS + "}");
+      run.write(2, "{'k':'a','time':" + TableRun.BEGIN_MS + "}");
       assertTable("{a={count_1h:1}}", run, 0);
     }
   }
@@ -355,7 +264,7 @@ final class FailedRowsTest {
   @Test
   void aWindowOfCapturedRowsHasAnUnassignedRowUntilItsKeyIsCorrected() {
     try (var run = run("Aggregate", FROM + "by: event.k, over: [1h]", false)) {
-      String row = "{'user':'u','time':" + BEGIN_MS + ",'k':%s}";
+      String row = "{'user':'u','time':" + TableRun.BEGIN_MS + ",'k':%s}";
       run.write(1, row.formatted(LARGE));
       assertTable("{byssus_error={count_1h:ERROR}}", run, 0);
       run.write(1, row.formatted("'a'"));
@@ -367,12 +276,12 @@ final class FailedRowsTest {
   void aSessionKeepsItsErrorsWhenItMergesAndLosesThemWithTheCorrection() {
     try (var run = run("Session", FROM + "gap: 10s, " + SUM, false)) {
       String row = "{'user':'a','time':%d,'n':%s}";
-      run.write(1, row.formatted(BEGIN_MS - 40_000, 1));
-      run.write(2, row.formatted(BEGIN_MS - 39_000, 1));
-      run.write(3, row.formatted(BEGIN_MS - 24_000, "'free'"));
-      run.write(4, row.formatted(BEGIN_MS - 31_000, 1));
+      run.write(1, row.formatted(TableRun.BEGIN_MS - 40_000, 1));
+      run.write(2, row.formatted(TableRun.BEGIN_MS - 39_000, 1));
+      run.write(3, row.formatted(TableRun.BEGIN_MS - 24_000, "'free'"));
+      run.write(4, row.formatted(TableRun.BEGIN_MS - 31_000, 1));
       assertTable("{a={count:4,total:ERROR}}", run, 0);
-      run.write(3, row.formatted(BEGIN_MS - 24_000, 4));
+      run.write(3, row.formatted(TableRun.BEGIN_MS - 24_000, 4));
       assertTable("{a={count:4,total:7}}", run, 0);
     }
   }
@@ -380,7 +289,7 @@ final class FailedRowsTest {
   @Test
   void aSignalThatReadsAnErrorValueHasOneAsItsResult() {
     try (var run = run("Signal", FROM + "value: event.n + 1", false)) {
-      String row = "{'user':'a','time':" + BEGIN_MS + ",'n':%s}";
+      String row = "{'user':'a','time':" + TableRun.BEGIN_MS + ",'n':%s}";
       run.write(1, row.formatted(LARGE));
       assertTable("{a=ERROR}", run, 0);
       assertTrue(run.problems().get(0).contains("TOO_LARGE"));
@@ -396,7 +305,8 @@ final class FailedRowsTest {
     String value = "value: \"size(joined) == 0 ? 0 : joined[0].n\"";
     try (var run = run("Signal", "topic: clicks, join: {" + FROM + join + "}, " + value, false)) {
       List<String> seen = new ArrayList<>();
-      run.chain.add("clicks", "{\"user\":\"a\",\"k\":7,\"time\":" + (BEGIN_MS + 60_000) + "}");
+      run.chain.add(
+          "clicks", "{\"user\":\"a\",\"k\":7,\"time\":" + (TableRun.BEGIN_MS + 60_000) + "}");
       for (String fields : List.of(failed, "'d':1,'n':2", failed, "'d':-1,'n':2")) {
         run.write(1, "{'k':7," + fields + "}");
         seen.add(run.table(0).get("a"));

@@ -90,7 +90,7 @@ final class TablesDifferentialTest {
     String spec = "from: shop, table: shop.rows, user: row.k, while: int(row.n) > 0";
     int budget = random.nextBoolean() ? 1 + random.nextInt(5) : PartitionState.STEP_BUDGET;
     sql.execute("CREATE OR REPLACE TABLE t (id INT, k TEXT, n TEXT)");
-    try (var run = new FailedRowsTest.Run("Segment", spec, state, budget, random.nextBoolean())) {
+    try (var run = new TableRun("Segment", spec, state, budget, random.nextBoolean())) {
       for (int step = 0; step < 60; step++) {
         int id = random.nextInt(6);
         String user = List.of("'a'", "'a'", "'b'", "'c'", "''", "null").get(random.nextInt(6));
