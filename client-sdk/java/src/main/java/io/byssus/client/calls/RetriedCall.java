@@ -3,6 +3,7 @@ package io.byssus.client.calls;
 import io.byssus.model.ErrorCode;
 import io.grpc.MethodDescriptor;
 import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -11,6 +12,9 @@ import java.util.function.Supplier;
  * the other until an answer comes, a reason not worth repeating, or the deadline.
  */
 public final class RetriedCall<Q, R> implements LiveCalls.Call {
+  /** A retry with less time may fail only for lack of it, so the earlier failure is reported. */
+  private static final long HURRIED_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
   private final Calls calls;
   private final MethodDescriptor<Q, R> method;
   private final Supplier<Q> request;
@@ -65,7 +69,7 @@ public final class RetriedCall<Q, R> implements LiveCalls.Call {
   private void attempt(Dispatcher last) {
     long now = calls.now();
     Dispatcher dispatcher = calls.dispatchers().pick(last);
-    Attempt<Q, R> next = new Attempt<>(dispatcher, method, new Answer(dispatcher));
+    Attempt<Q, R> next = new Attempt<>(dispatcher, method, new Answer(dispatcher, now));
     synchronized (this) {
       if (ended) {
         return;
@@ -77,10 +81,12 @@ public final class RetriedCall<Q, R> implements LiveCalls.Call {
 
   private final class Answer implements Attempt.Listener<R> {
     private final Dispatcher dispatcher;
+    private final boolean hurried;
     private R answer;
 
-    Answer(Dispatcher dispatcher) {
+    Answer(Dispatcher dispatcher, long startedNanos) {
       this.dispatcher = dispatcher;
+      this.hurried = deadline - startedNanos < HURRIED_NANOS;
     }
 
     @Override
@@ -102,12 +108,13 @@ public final class RetriedCall<Q, R> implements LiveCalls.Call {
       }
       long delay = backoff.next(failure);
       boolean again = retry.test(failure) || tokenRetry.allows(failure);
+      CallFailure reason = again && hurried && earlier != null ? earlier : failure;
       if (!again || calls.now() + delay - deadline >= 0) {
-        abort(failure);
+        abort(reason);
         return;
       }
       synchronized (RetriedCall.this) {
-        earlier = failure.orEarlier(earlier);
+        earlier = reason.orEarlier(earlier);
         if (!RetriedCall.this.ended) {
           wait = calls.later(() -> attempt(dispatcher), delay);
         }
