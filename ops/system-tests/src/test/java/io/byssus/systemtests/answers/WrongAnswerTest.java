@@ -130,7 +130,8 @@ final class WrongAnswerTest {
   /** Replaces the pipeline after a run that has not converged, so that later runs start clean. */
   private Void runLane(Pipeline.Site site, Queue<Plan> queue) throws Exception {
     for (Plan plan = queue.poll(); plan != null; plan = queue.poll()) {
-      String name = plan.engine().setting() + pipelines.incrementAndGet();
+      // Embedded clusters share their sources' status by name, also with EveryChangeTest.
+      String name = plan.engine().setting() + "shop" + pipelines.incrementAndGet();
       try (var pipeline = new Pipeline(site, plan.engine(), name)) {
         pipeline.build(plan.setup());
         while (plan != null && runOn(pipeline, plan)) {
