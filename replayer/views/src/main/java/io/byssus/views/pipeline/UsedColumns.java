@@ -109,7 +109,7 @@ public final class UsedColumns {
           .ifPresentOrElse(
               join -> addPath(path.subList(1, path.size()), use, join.table(), join.joins()),
               () -> {
-                add(table, path.subList(0, 1));
+                addNamed(table, path.subList(0, 1));
                 if (use == Use.NEEDED) {
                   needed.put(table, path);
                 }
@@ -120,8 +120,13 @@ public final class UsedColumns {
     }
   }
 
+  /** Adds the columns of a join, which are always needed. */
   private void add(ViewTable table, List<String> columns) {
-    tables.merge(table, new ColumnUse(Set.copyOf(columns), false), ColumnUse::and);
+    addNamed(table, columns);
     columns.forEach(column -> needed.put(table, List.of(column)));
+  }
+
+  private void addNamed(ViewTable table, List<String> columns) {
+    tables.merge(table, new ColumnUse(Set.copyOf(columns), false), ColumnUse::and);
   }
 }

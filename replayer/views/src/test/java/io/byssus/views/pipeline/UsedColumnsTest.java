@@ -11,6 +11,7 @@ import io.byssus.tables.TableName;
 import io.byssus.tables.ViewNames;
 import io.byssus.views.spec.ViewSource;
 import io.byssus.views.spec.ViewSpec;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -90,6 +91,16 @@ final class UsedColumnsTest {
     var used = new UsedColumns(spec, ViewLayout.plain(spec));
     assertEquals(use("user " + orders).named(), used.of(spec.root()).named());
     assertEquals(use(users).named(), used.of(spec.joins().getFirst().table()).named());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"row.a, true", "has(row.a) ? row.a : 0, false", "row.?a.orValue(0), false"})
+  void aTestedColumnIsNamedButNotNeeded(String expression, boolean needed) {
+    ViewSpec spec = Definitions.readStored(VIEW.formatted(expression), ViewSpec.KIND);
+    var used = new UsedColumns(spec, ViewLayout.plain(spec));
+    assertEquals(use("open user a"), used.of(spec.root()));
+    assertEquals(needed, used.needed(spec.root()).contains(List.of("a")));
+    assertTrue(used.needed(spec.root()).contains(List.of("user")), "the join's key");
   }
 
   private static ColumnUse use(String names) {
