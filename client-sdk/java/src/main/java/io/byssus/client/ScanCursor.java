@@ -137,6 +137,7 @@ public final class ScanCursor
     CallBackoff backoff = path.calls().backoff();
     while (!progress.isDone()) {
       requireOpen();
+      failures.attempt(deadline - path.calls().now());
       if (stream == null) {
         CallFailure failure = open(deadline);
         if (failure != null) {

@@ -18,11 +18,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(30)
 @Tag("integration")
@@ -242,6 +246,39 @@ final class ReadTest {
                 });
     assertThrows(DeadlineExceededException.class, () -> places.get(AMSTERDAM, within(400)));
     assertEquals(1, reads.get());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"get", "page", "cursor", "request", "key", "key, then request"})
+  void retriesThatLackedTimeDoNotHideTheFirstFailure(String failing) {
+    places.multiGet(List.of(GENT));
+    AtomicInteger attempts = new AtomicInteger();
+    Supplier<ErrorCode> faults =
+        () -> attempts.getAndIncrement() == 0 ? ErrorCode.REPLICA_BEHIND : ErrorCode.NO_REPLICA;
+    for (FakeDispatcher dispatcher : cluster.dispatchers) {
+      dispatcher.keyFaults = key -> faults.get();
+      dispatcher.readFaults =
+          switch (failing) {
+            case "key" -> () -> null;
+            case "key, then request" -> () -> attempts.get() == 0 ? null : faults.get();
+            default -> faults;
+          };
+    }
+    ReadOptions hurried = within(499);
+    Executable read =
+        switch (failing) {
+          case "get" -> () -> places.get(GENT, hurried);
+          case "page" -> () -> places.scanPage(Scan.of("BE"), hurried);
+          case "cursor" -> () -> places.scan(Scan.of("BE"), hurried).next();
+          default -> () -> places.multiGet(List.of(GENT), hurried).records();
+        };
+
+    ErrorCode reported = assertThrows(ByssusClientException.class, read).code();
+
+    // On a slow machine, the first attempt can time out.
+    assertTrue(
+        reported == ErrorCode.REPLICA_BEHIND || reported == ErrorCode.DEADLINE_PASSED,
+        reported::name);
   }
 
   @Test

@@ -49,6 +49,8 @@ public record CallFailure(
     NEVER
   }
 
+  private static final long HURRIED_NANOS = Duration.ofMillis(500).toNanos();
+
   private static final Set<ErrorCode> RETRYABLE =
       EnumSet.of(
           ErrorCode.LOG_UNAVAILABLE,
@@ -159,7 +161,17 @@ public record CallFailure(
    * @param earlier null for none
    */
   public CallFailure orEarlier(CallFailure earlier) {
-    return code == ErrorCode.DEADLINE_PASSED && earlier != null ? earlier : this;
+    return orEarlier(earlier, Long.MAX_VALUE);
+  }
+
+  /** The same for an attempt that had this much time. */
+  public CallFailure orEarlier(CallFailure earlier, long allowedNanos) {
+    return earlier != null && mayHaveLackedTime(allowedNanos) ? earlier : this;
+  }
+
+  /** Whether an attempt that had this much time may have failed only for lack of it. */
+  public boolean mayHaveLackedTime(long allowedNanos) {
+    return code == ErrorCode.DEADLINE_PASSED || (allowedNanos < HURRIED_NANOS && retryable());
   }
 
   /** The same failure as that of a connection, with a better message. */

@@ -3,7 +3,6 @@ package io.byssus.client.calls;
 import io.byssus.model.ErrorCode;
 import io.grpc.MethodDescriptor;
 import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -12,9 +11,6 @@ import java.util.function.Supplier;
  * the other until an answer comes, a reason not worth repeating, or the deadline.
  */
 public final class RetriedCall<Q, R> implements LiveCalls.Call {
-  /** A retry with less time may fail only for lack of it, so the earlier failure is reported. */
-  private static final long HURRIED_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-
   private final Calls calls;
   private final MethodDescriptor<Q, R> method;
   private final Supplier<Q> request;
@@ -81,12 +77,12 @@ public final class RetriedCall<Q, R> implements LiveCalls.Call {
 
   private final class Answer implements Attempt.Listener<R> {
     private final Dispatcher dispatcher;
-    private final boolean hurried;
+    private final long allowedNanos;
     private R answer;
 
     Answer(Dispatcher dispatcher, long startedNanos) {
       this.dispatcher = dispatcher;
-      this.hurried = deadline - startedNanos < HURRIED_NANOS;
+      this.allowedNanos = deadline - startedNanos;
     }
 
     @Override
@@ -108,13 +104,13 @@ public final class RetriedCall<Q, R> implements LiveCalls.Call {
       }
       long delay = backoff.next(failure);
       boolean again = retry.test(failure) || tokenRetry.allows(failure);
-      CallFailure reason = again && hurried && earlier != null ? earlier : failure;
+      CallFailure reason = again ? failure.orEarlier(earlier, allowedNanos) : failure;
       if (!again || calls.now() + delay - deadline >= 0) {
         abort(reason);
         return;
       }
       synchronized (RetriedCall.this) {
-        earlier = reason.orEarlier(earlier);
+        earlier = reason;
         if (!RetriedCall.this.ended) {
           wait = calls.later(() -> attempt(dispatcher), delay);
         }

@@ -40,6 +40,9 @@ final class MultiReadCall<Q, A, T> implements LiveCalls.Call {
 
   private int restarts;
 
+  /** How much time the current request had. */
+  private long allowedNanos;
+
   /** The namespace that the results so far come from; 0 before the first request. */
   private int namespaceId;
 
@@ -88,6 +91,7 @@ final class MultiReadCall<Q, A, T> implements LiveCalls.Call {
       result.complete(reads.result());
       return;
     }
+    allowedNanos = terms.deadline() - path.calls().now();
     List<Integer> asked = new ArrayList<>();
     long bytes = 0;
     while (asked.size() < Limits.MAX_MULTI_GET_KEYS && bytes < MAX_ASKED_BYTES && !open.isEmpty()) {
@@ -187,7 +191,9 @@ final class MultiReadCall<Q, A, T> implements LiveCalls.Call {
   /** Notes a failure; answers whether the place is to be asked for again. */
   private boolean failed(int place, CallFailure failure, SessionView view, Set<Integer> lost) {
     if (failure.code() != ErrorCode.SESSION_LOST) {
-      reads.failed(place, Failures.read(failure, terms.requestId()));
+      if (!keepsEarlierFailure(place, failure)) {
+        reads.failed(place, Failures.read(failure, terms.requestId()));
+      }
       return failure.retryable();
     }
     int shard = view.namespace().shard(reads.partitionKey(place));
@@ -198,6 +204,10 @@ final class MultiReadCall<Q, A, T> implements LiveCalls.Call {
     reads.failed(place, Failures.sessionLost(shard, failure, terms.requestId()));
     // Where another call has raised the position, this one goes on without that which it had sent.
     return !first && view.positions().containsKey(shard);
+  }
+
+  private boolean keepsEarlierFailure(int place, CallFailure failure) {
+    return reads.hasFailed(place) && failure.mayHaveLackedTime(allowedNanos);
   }
 
   /** Asks again after a wait, or ends with what there is where that would be too late. */
@@ -214,7 +224,10 @@ final class MultiReadCall<Q, A, T> implements LiveCalls.Call {
   /** A request failed as a whole: so does the call, unless some have their results. */
   private void callFailed(List<Integer> asked, CallFailure failure) {
     open.addAll(asked);
-    if (open.size() == reads.size() || failure.code() == ErrorCode.NAMESPACE_NOT_FOUND) {
+    boolean whole =
+        open.size() == reads.size()
+            && open.stream().noneMatch(place -> keepsEarlierFailure(place, failure));
+    if (whole || failure.code() == ErrorCode.NAMESPACE_NOT_FOUND) {
       result.completeExceptionally(Failures.read(failure, terms.requestId()));
       return;
     }

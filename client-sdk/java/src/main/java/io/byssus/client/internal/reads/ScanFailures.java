@@ -15,6 +15,7 @@ public final class ScanFailures {
   private final ReadTerms terms;
   private final TokenRetry tokenRetry = new TokenRetry();
   private int restarts;
+  private long allowedNanos;
 
   /** What last went wrong since a piece was taken; null for nothing. */
   private CallFailure earlier;
@@ -25,9 +26,14 @@ public final class ScanFailures {
     this.terms = terms;
   }
 
+  /** An attempt starts that must deliver a piece within this time. */
+  public void attempt(long allowedNanos) {
+    this.allowedNanos = allowedNanos;
+  }
+
   /** Whether the scan can go on after a wait. */
   public boolean retryable(SessionView view, CallFailure failure) {
-    earlier = failure.orEarlier(earlier);
+    earlier = failure.orEarlier(earlier, allowedNanos);
     if (failure.code() == ErrorCode.SESSION_LOST && restarts++ < ReadPath.MAX_STARTS) {
       // Where another call has raised it, this one goes on without the position it had sent.
       return !view.positions().isEmpty() && !view.drop(terms.session(), shard(view));
@@ -61,7 +67,7 @@ public final class ScanFailures {
 
   /** What the scan ends with. */
   public ByssusClientException exception(SessionView view, CallFailure last) {
-    CallFailure failure = last.orEarlier(earlier);
+    CallFailure failure = last.orEarlier(earlier, allowedNanos);
     return failure.code() == ErrorCode.SESSION_LOST
         ? Failures.sessionLost(shard(view), failure, terms.requestId())
         : Failures.read(failure, terms.requestId());

@@ -67,6 +67,7 @@ final class ScanPageCall implements LiveCalls.Call {
 
   private void begin() {
     if (!result.isDone()) {
+      failures.attempt(terms.deadline() - path.calls().now());
       path.view(
           progress.namespace(),
           terms,
