@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentMap;
 
 /**
  * Caches the mirrored rows and the short lists of references of a view's owner. Reads stay
- * linearizable as long as no other writer changes the store. Thread-safe.
+ * linearizable as long as other writers only make changes that the owner makes too. Thread-safe.
  *
  * <p>A read reserves its entry first, so that a write which overtakes it cancels it. A write
  * replaces only a cached older row, because it could lose to a tombstone or to a row that is not

@@ -3,9 +3,11 @@ package io.byssus.views.pipeline;
 import io.byssus.tables.RowKey;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
@@ -23,6 +25,7 @@ final class ModelEpochs {
 
   private static final class Owner {
     final List<ModelTask<?>> tasks = new ArrayList<>();
+    final Set<String> changedByOthers = new HashSet<>();
     int target;
     boolean caches;
   }
@@ -68,6 +71,7 @@ final class ModelEpochs {
 
   /** Lets a random owner, which may have been replaced, start an epoch if it is not computing. */
   void step() {
+    checkCache();
     int number = model.random.nextInt(owners.size());
     Owner owner = owners.get(number);
     owner.caches |= isAtTarget(owner);
@@ -83,16 +87,29 @@ final class ModelEpochs {
   }
 
   /**
-   * Checks the premise of {@link CachingRowStore} for a task that has changed a row or a reference.
+   * Checks the premise of {@link CachingRowStore} after a write. A replaced owner can complete its
+   * successor's change. That is harmless if the successor writes the same record before its target.
    */
-  void checkWriter(ModelTask<?> task) {
-    Owner current = owners.get(owners.size() - 1);
-    if (!current.tasks.contains(task) && (current.caches || isAtTarget(current))) {
+  void checkWriter(ModelTask<?> task, RowStore.RowWrite write, boolean changed) {
+    Owner current = owners.getLast();
+    String record = write.target().text() + write.sortKey();
+    if (current.tasks.contains(task)) {
+      current.changedByOthers.remove(record);
+    } else if (changed && (current.caches || isAtTarget(current))) {
+      current.changedByOthers.add(record);
+    }
+    checkCache();
+  }
+
+  private void checkCache() {
+    Owner current = owners.getLast();
+    if (!current.changedByOthers.isEmpty() && isAtTarget(current)) {
       throw new ViewModel.Wrong("a replaced owner has changed what its successor may have cached");
     }
   }
 
   boolean isAtEnd() {
+    checkCache();
     return owners.get(owners.size() - 1).target == commits.size() - 1;
   }
 

@@ -160,8 +160,9 @@ abstract class ModelTask<R> extends SteppedProcess implements RowStore, Notifica
             write.version(),
             value,
             model.keeps(isRow ? ViewRule.VERSIONED_ROWS : ViewRule.VERSIONED_REFERENCES));
-    if (model.keepsAll() && !before.equals(content(write))) {
-      model.epochs.ifPresent(epochs -> epochs.checkWriter(this));
+    if (model.keepsAll()) {
+      model.epochs.ifPresent(
+          epochs -> epochs.checkWriter(this, write, !before.equals(content(write))));
     }
     return won;
   }
