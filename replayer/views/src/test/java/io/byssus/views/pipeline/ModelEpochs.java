@@ -88,11 +88,11 @@ final class ModelEpochs {
 
   /**
    * Checks the premise of {@link CachingRowStore} after a write. A replaced owner can complete its
-   * successor's change. That is harmless if the successor writes the same record before its target.
+   * successor's change. That is harmless if the successor makes the same write before its target.
    */
   void checkWriter(ModelTask<?> task, RowStore.RowWrite write, boolean changed) {
     Owner current = owners.getLast();
-    String record = write.target().text() + write.sortKey();
+    String record = write.target().text() + write.sortKey() + "@" + write.version();
     if (current.tasks.contains(task)) {
       current.changedByOthers.remove(record);
     } else if (changed && (current.caches || isAtTarget(current))) {
