@@ -49,15 +49,22 @@ public record StaleColumns(
         Sets.filter(Set.copyOf(before), name -> !after.contains(name) || !kept.test(name)));
   }
 
-  /** Adds the effect of a later event. A new column remains new if that event changes it. */
+  /** Adds the effect of a later event. */
   public StaleColumns then(StaleColumns later) {
     return later.equals(NONE)
         ? this
         : new StaleColumns(
             all || later.all,
             Sets.union(added, later.added),
-            Sets.union(changed, Sets.difference(later.changed, added)),
+            Sets.union(changed, later.changed),
             Sets.union(missing, later.missing));
+  }
+
+  /** Adds a finding about rows, which are expected to differ in the columns that are new. */
+  public StaleColumns and(StaleColumns found) {
+    return then(
+        new StaleColumns(
+            found.all, found.added, Sets.difference(found.changed, added), found.missing));
   }
 
   /** The added and the changed columns. */

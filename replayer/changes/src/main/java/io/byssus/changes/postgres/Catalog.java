@@ -2,6 +2,7 @@ package io.byssus.changes.postgres;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.base.Strings;
 import io.byssus.changes.database.ColumnNotice;
 import io.byssus.changes.database.DatabaseCheck;
 import io.byssus.changes.postgres.TableDefinition.Column;
@@ -199,6 +200,14 @@ final class Catalog {
     return table(session, table.oid()).filter(condition).isPresent();
   }
 
+  /**
+   * Whether an administrator has changed a table's entry in the publication since its definition.
+   */
+  boolean isRepublished(Session session, TableDefinition table) throws SQLException {
+    return existing.isPresent()
+        && isNow(session, table, now -> !now.membership().equals(table.membership()));
+  }
+
   /** Returns those of some tables whose file is empty; none if one of them is locked. */
   static Set<Long> emptyTables(Session session, List<Long> oids) throws SQLException {
     try {
@@ -264,7 +273,7 @@ final class Catalog {
         List.copyOf(key.values()),
         Map.copyOf(partitions),
         row.getLong("relfilenode"),
-        row.getString("published") != null,
+        Strings.nullToEmpty(row.getString("published")),
         obstacle,
         TableContent.of(
             row, name + "|" + obstacle + "|", columns, types, c -> !selection.leavesOut(name, c)),

@@ -7,6 +7,7 @@ import io.byssus.changes.postgres.Pgoutput.Kind;
 import io.byssus.changes.postgres.Pgoutput.Relation;
 import io.byssus.changes.postgres.TableDefinition.Column;
 import io.byssus.tables.postgres.PostgresType;
+import java.sql.SQLException;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -47,22 +48,31 @@ final class Changes {
    * @param enums the indexes of the captured enum columns
    */
   private record Format(
-      Relation relation, TableDefinition table, RowLayout layout, List<Integer> enums) {}
+      Relation relation, TableDefinition table, RowLayout layout, List<Integer> enums) {
+    @SuppressWarnings("ReferenceEquality") // Each message and each observation creates new objects.
+    boolean isFor(Relation sent, TableDefinition defined) {
+      return relation == sent && table == defined;
+    }
+  }
 
   private final TableTracker tracker;
+  private final Catalog catalog;
+  private final Session session;
   private final Selection selection;
   private final long startLsn;
   private final Map<Long, Format> formats = new HashMap<>();
 
   /** {@code startLsn} is the end of the WAL after the tracker's first definitions were read. */
-  Changes(TableTracker tracker, Selection selection, long startLsn) {
+  Changes(TableTracker tracker, Catalog catalog, Session session, long startLsn) {
     this.startLsn = startLsn;
     this.tracker = tracker;
-    this.selection = selection;
+    this.catalog = catalog;
+    this.session = session;
+    this.selection = catalog.selection();
   }
 
   /** Adds the changes of an event: two if it changes a key, and none if its table is skipped. */
-  void add(Event event, Collection<Change> changes) {
+  void add(Event event, Collection<Change> changes) throws SQLException {
     long oid = event.relation().oid();
     if (event.partition() != 0) {
       tracker.written(oid, event.partition());
@@ -72,7 +82,15 @@ final class Changes {
       tracker.dropped(event);
       return;
     }
-    Format format = format(event.relation(), table, event.transaction().lsn() >= startLsn);
+    Format format = formats.get(oid);
+    if (format == null || !format.isFor(event.relation(), table)) {
+      // A new row filter turns updates into deletes, and a column list looks like dropped columns.
+      if (catalog.isRepublished(session, table)) {
+        tracker.skip(table, event, "its entry in the publication has changed");
+        return;
+      }
+      format = format(event.relation(), table, event.transaction().lsn());
+    }
     if (format == null) {
       tracker.skip(table, event, "its name, its key or its hidden columns have changed");
     } else if (event.kind() == Kind.TRUNCATE) {
@@ -140,17 +158,10 @@ final class Changes {
         .toList();
   }
 
-  /**
-   * Returns null if the relation has another name, key or hidden columns than the table.
-   *
-   * @param later whether the relation is certainly not older than the definition
-   */
-  @SuppressWarnings("ReferenceEquality") // Each message and each observation creates new objects.
-  private Format format(Relation relation, TableDefinition table, boolean later) {
-    Format format = formats.get(relation.oid());
-    if (format != null && format.relation == relation && format.table == table) {
-      return format;
-    }
+  /** Returns null if the relation has another name, key or hidden columns than the table. */
+  private Format format(Relation relation, TableDefinition table, long lsn) {
+    // Whether the relation is certainly not older than the definition.
+    boolean later = lsn >= startLsn;
     Set<String> key = Set.copyOf(table.keyNames());
     boolean sameKey =
         relation.fullIdentity()
@@ -166,10 +177,10 @@ final class Changes {
     Stream<Column> expected =
         table.columns().stream().filter(c -> !c.generated() || sent.contains(c.name()));
     tracker.compare(
-        table, later, captured(table, expected), captured(table, relation.columns().stream()));
+        table, lsn, later, captured(table, expected), captured(table, relation.columns().stream()));
     List<Integer> enums =
         table.content().labels().keySet().stream().map(sent::indexOf).filter(i -> i >= 0).toList();
-    format =
+    var format =
         new Format(relation, table, new RowLayout(table, relation.columns(), selection), enums);
     formats.put(relation.oid(), format);
     return format;

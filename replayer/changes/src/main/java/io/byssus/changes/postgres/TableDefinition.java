@@ -17,7 +17,7 @@ import java.util.Set;
  * @param key the columns of the replica identity in index order; empty if there is none
  * @param partitions the versions of all partitions at any depth, by their OIDs
  * @param file changes when an unpartitioned table is truncated or rewritten
- * @param published whether the table is in the source's publication
+ * @param membership identifies the table's entry in the source's publication; empty if it has none
  * @param obstacle why the table cannot be captured; null if it can
  * @param content shows whether DDL that changed the version has kept all captured values
  * @param version differs after any DDL that may have changed the rows or their text, even if later
@@ -32,7 +32,7 @@ record TableDefinition(
     List<KeyColumn> key,
     Map<Long, String> partitions,
     long file,
-    boolean published,
+    String membership,
     String obstacle,
     TableContent content,
     String version) {
@@ -46,8 +46,12 @@ record TableDefinition(
    */
   record KeyColumn(String name, PostgresType type, String sqlType, KeyOrder order) {}
 
+  boolean published() {
+    return !membership.isEmpty();
+  }
+
   boolean isCaptured() {
-    return obstacle == null && published;
+    return obstacle == null && published();
   }
 
   /** Whether the DDL between two definitions, in either order, has kept all captured values. */

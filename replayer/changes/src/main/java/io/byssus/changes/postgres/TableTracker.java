@@ -1,7 +1,6 @@
 package io.byssus.changes.postgres;
 
 import com.google.common.collect.HashMultimap;
-import com.google.common.collect.Lists;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
 import io.byssus.changes.database.TableNotice;
@@ -10,7 +9,6 @@ import io.byssus.tables.StaleColumns;
 import io.byssus.tables.TableName;
 import io.byssus.tables.postgres.PostgresType;
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -62,10 +60,7 @@ final class TableTracker {
   /** What the changes since the last observation have made stale. */
   private final Map<TableName, StaleColumns> stale = new HashMap<>();
 
-  /**
-   * The columns that were not at their position in one of those changes, apart from dropped ones.
-   */
-  private final SetMultimap<TableName, String> displaced = HashMultimap.create();
+  private final Map<TableName, SentColumns> sentColumns = new HashMap<>();
 
   private final Map<TableName, String> versions = new HashMap<>();
   private final Map<TableName, TableDefinition> byName = new HashMap<>();
@@ -214,7 +209,7 @@ final class TableTracker {
 
   /** Has a table read again after the next observation. Its changes continue. */
   void suspect(TableDefinition table, StaleColumns columns, String reason) {
-    stale.merge(table.name(), columns, StaleColumns::then);
+    stale.merge(table.name(), columns, StaleColumns::and);
     versions.put(table.name(), UNKNOWN);
     reasons.put(table.name(), reason);
     unsaved = true;
@@ -223,30 +218,14 @@ final class TableTracker {
   /** Compares the captured columns of a change with those of the table's definition. */
   void compare(
       TableDefinition table,
+      long lsn,
       boolean later,
       List<Map.Entry<String, PostgresType>> defined,
       List<Map.Entry<String, PostgresType>> sent) {
-    int first = Arrays.mismatch(defined.toArray(), sent.toArray());
-    if (first >= 0) {
-      List<String> names = Lists.transform(defined, Map.Entry::getKey);
-      List<Map.Entry<String, PostgresType>> remaining =
-          defined.stream().filter(sent::contains).toList();
-      remaining.stream()
-          .filter(
-              c -> sent.indexOf(c) != defined.indexOf(c) && sent.indexOf(c) != remaining.indexOf(c))
-          .forEach(c -> displaced.put(table.name(), c.getKey()));
-      // Unless the change is later, the definition can already reflect the DDL that displaced them.
-
-      suspect(
-          table,
-          StaleColumns.between(
-              names,
-              Lists.transform(sent, Map.Entry::getKey),
-              name ->
-                  sent.contains(defined.get(names.indexOf(name)))
-                      && (later || names.indexOf(name) < first)),
-          "its definition has changed");
-    }
+    sentColumns
+        .computeIfAbsent(table.name(), _ -> new SentColumns())
+        .compare(lsn, later, defined, sent)
+        .ifPresent(columns -> suspect(table, columns, "its definition has changed"));
   }
 
   /** Notes an enum label that the table's definition lacks. The next observation must have it. */
@@ -359,7 +338,7 @@ final class TableTracker {
     }
     reasons.clear();
     stale.clear();
-    displaced.clear();
+    sentColumns.values().removeIf(sent -> sent.observed(pending.lsn));
     unreported.clear();
     newLabels.clear();
     pending = null;
@@ -371,8 +350,9 @@ final class TableTracker {
       return StaleColumns.ALL;
     }
     StaleColumns seen = stale.getOrDefault(now.name(), StaleColumns.NONE);
+    SentColumns sent = sentColumns.getOrDefault(now.name(), new SentColumns());
     return Collections.disjoint(seen.names(), now.keyNames())
-        ? known.staleUnder(now, displaced.get(now.name())).then(seen)
+        ? known.staleUnder(now, sent.displaced()).and(seen).then(sent.outdated(now, pending.lsn))
         : StaleColumns.ALL;
   }
 

@@ -101,7 +101,7 @@ final class WalFollower implements AutoCloseable {
         new TableTracker(
             versions, catalog.tables(session), obstacles, catalog.selection().hidesColumns());
     long startLsn = Long.parseLong(session.text("SELECT pg_current_wal_insert_lsn() - '0/0'"));
-    changes = new Changes(tracker, catalog.selection(), startLsn);
+    changes = new Changes(tracker, catalog, session, startLsn);
     reread = new RereadRows(catalog, tracker, settings::writesLoggedRows, offset.ahead());
     reports = new TrackerRecords(tracker, partition);
     replication = settings.connectForReplication();

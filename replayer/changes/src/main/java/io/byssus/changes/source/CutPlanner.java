@@ -218,7 +218,7 @@ final class CutPlanner {
                   || redefined.contains(one.table)
                   || stream.isSkipping(one.table)
               ? StaleColumns.ALL
-              : earlier.then(stale.apply(one.table)).then(stream.ahead(one.table));
+              : earlier.then(stale.apply(one.table)).and(stream.ahead(one.table));
       Arrays.fill(one.later, 0);
       one.unchanged.clear();
     }
