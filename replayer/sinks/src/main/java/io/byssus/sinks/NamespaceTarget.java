@@ -54,7 +54,7 @@ public final class NamespaceTarget implements SinkTarget {
                 .filter(row -> !(row.state() instanceof TableRecord.Deleted))
                 .toList()
             : changes.latest();
-    return mirror(from).thenCompose(mirror -> mirror.write(rows));
+    return mirror(from).thenCompose(mirror -> mirror.write(from, rows));
   }
 
   @Override

@@ -11,6 +11,7 @@ import io.byssus.client.StoredRecord;
 import io.byssus.client.StreamedWriter;
 import io.byssus.client.WriterOptions;
 import io.byssus.model.Limits;
+import io.byssus.tables.RowKey;
 import io.byssus.tables.TableRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -45,17 +46,19 @@ final class TableMirror {
     this.namespace = namespace;
   }
 
-  CompletableFuture<List<RefusedRow>> write(List<RowChange> rows) {
+  CompletableFuture<List<RefusedRow>> write(TablePartition from, List<RowChange> rows) {
     List<RefusedRow> refused = new ArrayList<>();
     PendingWrites pending = new PendingWrites();
     StreamedWriter stream = begin();
     try {
       for (RowChange row : rows) {
         problem(row).ifPresent(why -> refused.add(new RefusedRow(row, why)));
-        if (row.key().bytes() <= Limits.MAX_KEY_BYTES) {
-          pending.begin();
-          write(stream, row, pending);
-        }
+        pending.begin();
+        write(
+            stream,
+            LongKeys.fit(row.key(), key -> key.bytes() <= Limits.MAX_KEY_BYTES, from),
+            row,
+            pending);
       }
     } catch (RuntimeException e) {
       end();
@@ -85,14 +88,19 @@ final class TableMirror {
         : Optional.empty();
   }
 
-  private static void write(StreamedWriter stream, RowChange row, PendingWrites pending) {
-    Key key = Key.of(row.key().partitionKey(), row.key().sortKey());
+  private static void write(
+      StreamedWriter stream, RowKey stored, RowChange row, PendingWrites pending) {
+    Key key = Key.of(stored.partitionKey(), stored.sortKey());
     OperationOptions version = OperationOptions.defaults().withVersion(row.version());
     if (bytes(row) > Limits.MAX_VALUE_BYTES) {
       stream.put(key, TableRecord.TooLarge.marker(bytes(row)).toByteArray(), version, pending);
     } else if (row.state() instanceof TableRecord.Written written) {
       OperationOptions options = written.expires().map(version::withExpiry).orElse(version);
-      stream.put(key, written.row().toByteArray(), options, pending);
+      byte[] value =
+          stored.equals(row.key())
+              ? written.row().toByteArray()
+              : LongKeys.ERROR.toJson().getBytes(StandardCharsets.UTF_8);
+      stream.put(key, value, options, pending);
     } else {
       stream.delete(key, version, pending);
     }

@@ -12,6 +12,7 @@ import io.byssus.client.ScanAllCursor;
 import io.byssus.client.Session;
 import io.byssus.client.StoredRecord;
 import io.byssus.model.Limits;
+import io.byssus.sinks.LongKeys;
 import io.byssus.sinks.TargetCopy;
 import io.byssus.tables.RowKey;
 import java.util.ArrayList;
@@ -54,7 +55,11 @@ final class NamespaceMirror implements TargetCopy {
   public void read(Collection<RowKey> keys, boolean exact, BiConsumer<RowKey, ByteString> rows) {
     ReadOptions options =
         exact ? ReadOptions.defaults().withConsistency(Consistency.LINEARIZABLE) : caughtUp;
-    List<Key> left = keys.stream().map(k -> Key.of(k.partitionKey(), k.sortKey())).toList();
+    List<Key> left =
+        keys.stream()
+            .filter(k -> k.bytes() <= Limits.MAX_KEY_BYTES)
+            .map(k -> Key.of(k.partitionKey(), k.sortKey()))
+            .toList();
     try {
       while (!left.isEmpty()) {
         List<Key> some = left.subList(0, Math.min(keysAtATime, left.size()));
@@ -82,7 +87,7 @@ final class NamespaceMirror implements TargetCopy {
     List<RowKey> keys = new ArrayList<>();
     try {
       while (keys.size() < MAX_KEYS && scan.hasNext()) {
-        keys.add(key(scan.next()));
+        Optional.of(key(scan.next())).filter(key -> !LongKeys.isStandIn(key)).ifPresent(keys::add);
       }
     } catch (NamespaceNotFoundException e) {
       return List.of();

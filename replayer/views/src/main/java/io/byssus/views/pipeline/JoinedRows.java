@@ -2,6 +2,7 @@ package io.byssus.views.pipeline;
 
 import com.google.protobuf.ByteString;
 import io.byssus.model.ErrorValue;
+import io.byssus.sinks.LongKeys;
 import io.byssus.tables.RowKey;
 import io.byssus.views.pipeline.DocumentBuilder.RowLoader;
 import io.byssus.views.pipeline.RowFilter.Verdict;
@@ -50,7 +51,9 @@ final class JoinedRows {
 
   private final Map<Integer, Boolean> hasWeights = new HashMap<>();
 
-  /** The root rows on which {@code where} or {@code having} has failed. */
+  /**
+   * The root rows on which {@code where} or {@code having} has failed, or whose key is too long.
+   */
   private final Map<RowKey, ErrorValue> failed = new HashMap<>();
 
   /** A row in the tree. */
@@ -101,8 +104,12 @@ final class JoinedRows {
     for (RowId id : bytes() > mostBytes ? List.<RowId>of() : wanted) {
       Map<String, Object> row = row(id);
       if (row != null && passes(root.test(row), error -> failed.put(id.key(), error))) {
-        roots.put(id.key(), row);
-        level.add(new Place(root, id, row));
+        if (LongKeys.isStandIn(id.key())) {
+          failed.put(id.key(), LongKeys.ERROR);
+        } else {
+          roots.put(id.key(), row);
+          level.add(new Place(root, id, row));
+        }
       }
     }
     while (!level.isEmpty() && bytes() <= mostBytes) {
@@ -169,7 +176,9 @@ final class JoinedRows {
       List<Object> initial = new ArrayList<>();
       for (JoinNode node : above.node.joins()) {
         Object value = node.join().many() ? List.of() : node.missing();
-        if (node.isMany()) {
+        if (node.isMany() && LongKeys.isStandIn(above.id.key())) {
+          value = LongKeys.ERROR.toMap();
+        } else if (node.isMany()) {
           lists.add(OpenList.of(node, above, above.id));
         } else {
           Link link = node.link();

@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.byssus.expressions.JsonValues;
 import io.byssus.model.Limits;
+import io.byssus.sinks.LongKeys;
 import io.byssus.sinks.RefusedRow;
 import io.byssus.sinks.RowChange;
 import io.byssus.sinks.RowChanges;
@@ -100,15 +101,9 @@ final class RowTarget implements SinkTarget {
     int table = tables.get(from.table());
     for (RowChange change : changes.latest()) {
       problem(change).ifPresent(why -> refused.add(new RefusedRow(change, why)));
-      if (RowId.fits(change.key())) {
-        latest.add(state(table, change));
-      }
+      latest.add(state(from, change));
     }
-    List<RowState> earlier =
-        changes.earlier().stream()
-            .filter(change -> RowId.fits(change.key()))
-            .map(change -> state(table, change))
-            .toList();
+    List<RowState> earlier = changes.earlier().stream().map(change -> state(from, change)).toList();
     var batch = new Changes(latest, earlier, firstLoad && !from.complete());
     // Outside the common rounds, so that an unreachable database delays only this table.
     CompletableFuture<Changes> weighted =
@@ -177,12 +172,12 @@ final class RowTarget implements SinkTarget {
         : 0;
   }
 
-  private RowState state(int table, RowChange change) {
-    return state(table, change, derived);
+  private RowState state(TablePartition from, RowChange change) {
+    return state(tables.get(from.table()), from, change, derived);
   }
 
   /** The row as it is mirrored. */
-  static RowState state(int table, RowChange change, boolean derived) {
+  static RowState state(int table, TablePartition from, RowChange change, boolean derived) {
     Optional<ByteString> json = Optional.empty();
     TableRecord state = fitted(change);
     long tooLarge = tooLarge(state);
@@ -196,7 +191,8 @@ final class RowTarget implements SinkTarget {
     if (derived) {
       json = json.map(row -> ResultRows.withKey(row, change.key()));
     }
-    return new RowState(new RowId(table, change.key()), change.version(), json);
+    return new RowState(
+        new RowId(table, LongKeys.fit(change.key(), RowId::fits, from)), change.version(), json);
   }
 
   @Override

@@ -5,6 +5,7 @@ import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.byssus.expressions.ValueType;
 import io.byssus.sinks.RowChange;
+import io.byssus.sinks.TablePartition;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.TableRecord;
@@ -17,7 +18,6 @@ import io.byssus.tables.trial.TrialRows;
 import io.byssus.tables.types.Values;
 import io.byssus.views.pipeline.Comparison;
 import io.byssus.views.pipeline.JoinKey;
-import io.byssus.views.pipeline.RowId;
 import io.byssus.views.pipeline.RowIndexer;
 import io.byssus.views.pipeline.RowIndexer.Changes;
 import io.byssus.views.pipeline.RowState;
@@ -231,21 +231,20 @@ final class TrialMirror {
   /** Mirrors the rows, and returns them in that form. */
   private Map<RowKey, ByteString> read(ViewTable table, RowQuery query) throws IOException {
     int number = plan.tables().indexOf(table);
+    var from = new TablePartition(table.name(), 0, 1, false, false);
     List<RowState> states = new ArrayList<>();
     Map<RowKey, ByteString> rows = new LinkedHashMap<>();
     for (var row : source.read(new TableInput(table.input(), table.name()), query).entrySet()) {
-      if (RowId.fits(row.getKey())) {
-        var change =
-            new RowChange(
-                row.getKey(),
-                new TableRecord.Written(row.getKey(), row.getValue(), Optional.empty()),
-                0,
-                ByteString.EMPTY,
-                0);
-        RowState state = RowTarget.state(number, change, table.isDerived());
-        states.add(state);
-        rows.put(row.getKey(), state.json().orElseThrow());
-      }
+      var change =
+          new RowChange(
+              row.getKey(),
+              new TableRecord.Written(row.getKey(), row.getValue(), Optional.empty()),
+              0,
+              ByteString.EMPTY,
+              0);
+      RowState state = RowTarget.state(number, from, change, table.isDerived());
+      states.add(state);
+      rows.put(state.row().key(), state.json().orElseThrow());
     }
     var changes = new Changes(states, List.of(), true);
     indexer.index(List.of(weigher.weighs(number) ? weigher.weigh(number, changes) : changes));
