@@ -2,11 +2,10 @@ package io.byssus.expressions;
 
 import com.google.protobuf.NullValue;
 import io.byssus.model.ErrorValue;
-import java.util.HashSet;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -23,11 +22,11 @@ public final class ExpressionTree {
     this.root = mapLeaves(fields, text -> compiler.apply((String) text));
   }
 
-  /** The fields of a variable that the leaves name. */
-  public Set<String> fields(String variable) {
-    Set<String> names = new HashSet<>();
-    mapLeaves(root, leaf -> names.addAll(new FieldPaths((CelExpression) leaf, variable).fields()));
-    return names;
+  /** How each leaf uses a variable. */
+  public List<FieldPaths> uses(String variable) {
+    List<FieldPaths> uses = new ArrayList<>();
+    mapLeaves(root, leaf -> uses.add(new FieldPaths((CelExpression) leaf, variable)));
+    return uses;
   }
 
   /**

@@ -110,6 +110,10 @@ public final class FieldPaths {
                   .map(fields -> call.function().contains("?") ? test(fields) : fields)
                   .orElse(operands)
               : use(operands);
+      case "@in" -> {
+        FieldCheck.text(call.args().get(0)).ifPresent(field -> test(select(operands, field)));
+        yield use(operands);
+      }
       case "_+_", "_?_:_", "or", "orValue", "value" -> operands;
       case "_==_", "_!=_" -> constant ? Set.of() : use(operands);
       case "size" -> use(Sets.filter(operands, List::isEmpty));

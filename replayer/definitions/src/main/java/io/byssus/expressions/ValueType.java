@@ -131,9 +131,18 @@ public sealed interface ValueType {
     }
   }
 
-  /** A JSON object. A field that is not listed has no known type. */
-  record Row(Map<String, ValueType> fields) implements ValueType {
+  /**
+   * A JSON object. A field that is not listed has no known type.
+   *
+   * @param ofTable whether it is the whole row of a table, which lacks only columns that the table
+   *     lacks. {@link #toJson} omits this
+   */
+  record Row(Map<String, ValueType> fields, boolean ofTable) implements ValueType {
     public static final Row UNTYPED = new Row(Map.of());
+
+    public Row(Map<String, ValueType> fields) {
+      this(fields, false);
+    }
 
     public Row {
       fields = Collections.unmodifiableMap(new LinkedHashMap<>(fields));
@@ -163,7 +172,7 @@ public sealed interface ValueType {
     public Row with(String name, ValueType type) {
       Map<String, ValueType> all = new LinkedHashMap<>(fields);
       all.put(name, type);
-      return new Row(all);
+      return new Row(all, ofTable);
     }
 
     @Override

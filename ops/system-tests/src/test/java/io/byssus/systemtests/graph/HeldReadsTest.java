@@ -10,22 +10,29 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.Streams;
 import io.byssus.client.After;
 import io.byssus.client.ByssusClient;
+import io.byssus.client.Consistency;
 import io.byssus.client.Key;
+import io.byssus.client.NamespaceNotFoundException;
+import io.byssus.client.ReadOptions;
 import io.byssus.client.RefusedException;
 import io.byssus.client.ScanAll;
+import io.byssus.client.admin.NamespaceSettings;
 import io.byssus.client.changes.ChangeKind;
 import io.byssus.client.changes.DatabaseChange;
 import io.byssus.client.definitions.DefinitionDescription;
 import io.byssus.cluster.ClusterProcesses;
 import io.byssus.cluster.NodeRole;
 import io.byssus.mariadb.EmbeddedMariaDb;
+import io.byssus.model.ErrorValue;
 import io.byssus.systemtests.Retryable;
 import io.byssus.systemtests.TestCluster;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import org.awaitility.Awaitility;
@@ -68,6 +75,23 @@ final class HeldReadsTest {
       {apiVersion: byssus/v1, kind: Aggregate, metadata: {name: whole-totals}, spec: {from: View/whole,
         by: row.id, partitions: 1, values: [{name: n, compute: sum, of: row.n}]}}
       ---
+      {apiVersion: byssus/v1, kind: Aggregate, metadata: {name: tested-totals}, spec: {from: View/whole,
+        by: row.id, partitions: 1, values: [{name: n, compute: sum, of: "has(row.n) ? row.n : 0"}]}}
+      ---
+      {apiVersion: byssus/v1, kind: View, metadata: {name: tested}, spec: {from: holding,
+        table: shop.counter, partitions: 1, document: {n: "has(row.n) ? row.n : 0"}}}
+      ---
+      {apiVersion: byssus/v1, kind: View, metadata: {name: links},
+        spec: {from: holding, table: shop.links, partitions: 1, document: {part: row.part}}}
+      ---
+      {apiVersion: byssus/v1, kind: View, metadata: {name: linked}, spec: {from: holding,
+        table: shop.parts, partitions: 1, joins: [{name: links, many: shop.links, by: part}],
+        document: {links: size(row.links)}}}
+      ---
+      {apiVersion: byssus/v1, kind: ChangeSource, metadata: {name: holding-blobs}, spec: {namespace: blobs}}
+      ---
+      {apiVersion: byssus/v1, kind: Sink, metadata: {name: saved}, spec: {from: holding-blobs}}
+      ---
       {apiVersion: byssus/v1, kind: View, metadata: {name: whole-pages},
         spec: {from: View/whole, where: row.n > 0, document: {id: row.id}}}
       ---
@@ -105,21 +129,32 @@ final class HeldReadsTest {
           "CREATE DATABASE shop",
           "CREATE TABLE shop.counter (id INT PRIMARY KEY, n INT) SELECT 1 AS id, 7 AS n",
           "CREATE TABLE shop.parts (id INT PRIMARY KEY, n INT) SELECT 1 AS id, 3 AS n",
+          "CREATE TABLE shop.links (url VARCHAR(2000) CHARSET ascii PRIMARY KEY, part INT)",
           "CREATE TABLE shop.old (id INT PRIMARY KEY) SELECT 1 AS id",
           "CREATE TABLE shop.users (id INT PRIMARY KEY, name TEXT, secret TEXT)",
           "CREATE TABLE shop.notes (id INT PRIMARY KEY, secret TEXT)",
           "INSERT INTO shop.notes VALUES (1, 'a'), (2, 'b')");
+      client
+          .admin()
+          .createNamespace(NamespaceSettings.of("blobs").withChangeRetention(Duration.ofHours(1)));
       client.definitions().apply(DEFINITIONS.formatted(database.port()));
       Awaitility.await()
           .atMost(Duration.ofMinutes(2))
-          .until(
-              () ->
-                  client.definitions().list().stream().allMatch(one -> one.serving().isPresent()));
+          .untilAsserted(() -> assertEquals(List.of(), unserved()));
       conditions.awaitCurrent("pages", "totals", "copies", "mirror-old");
       breakAndCorrectAKey();
+      writeAndRemoveALongKey();
+      mirrorALongKey();
       renameColumnAndDropTable();
       exposeHiddenValues(cluster);
     }
+  }
+
+  private List<DefinitionDescription> unserved() {
+    return client.definitions().list().stream()
+        .filter(one -> one.serving().isEmpty())
+        .map(one -> client.definitions().get(one.kind(), one.name()))
+        .toList();
   }
 
   private void breakAndCorrectAKey() {
@@ -132,6 +167,41 @@ final class HeldReadsTest {
     conditions.awaitCurrent(results);
   }
 
+  private void writeAndRemoveALongKey() {
+    for (String removal : List.of("DELETE FROM shop.links", "TRUNCATE shop.links")) {
+      database.execute("INSERT INTO shop.links VALUES (REPEAT('x', 2000), 1)");
+      assertEquals("{\"links\":1}", document("linked"));
+      conditions.awaitCommits("links");
+      assertEquals(List.of(true), errors("links"));
+
+      database.execute(removal);
+      assertEquals("{\"links\":0}", document("linked"));
+      conditions.awaitCommits("links");
+      assertEquals(List.of(), errors("links"));
+    }
+  }
+
+  /** The text of a binary key is longer than the key. */
+  private void mirrorALongKey() {
+    Key key = Key.of(HexFormat.of().parseHex("ff".repeat(4_000)), new byte[0]);
+    client.namespace("blobs").put(key, "{}");
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .ignoreException(NamespaceNotFoundException.class)
+        .until(() -> errors("saved-blobs"), List.of(true)::equals);
+    client.namespace("blobs").delete(key);
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> errors("saved-blobs"), List::isEmpty);
+  }
+
+  private List<Boolean> errors(String namespace) {
+    ReadOptions exact = ReadOptions.defaults().withConsistency(Consistency.LINEARIZABLE);
+    try (var rows = client.namespace(namespace).scanAll(ScanAll.defaults(), exact)) {
+      return Streams.stream(rows.iterator()).map(row -> ErrorValue.occursIn(row.value())).toList();
+    }
+  }
+
   private void renameColumnAndDropTable() {
     database.execute("ALTER TABLE shop.counter RENAME COLUMN n TO m", "DROP TABLE shop.old");
     conditions.assertWaitFails("totals", COLUMN_MISSING, "no longer has the column n");
@@ -140,7 +210,8 @@ final class HeldReadsTest {
     conditions.assertWaitFails("mirror-old", TABLE_MISSING, "shop.old");
     conditions.awaitCurrent("mirror-counter", "mirror-notes", "copies", "whole");
     conditions.assertWaitFails("indexed", COLUMN_MISSING, "no longer has the column n");
-    for (String result : List.of(total("whole-totals"), wholePage())) {
+    for (String result :
+        List.of(total("whole-totals"), total("tested-totals"), document("whole-pages"))) {
       assertTrue(result.contains("EVALUATION_FAILED"), result);
     }
     rebuildWhileHeld();
@@ -173,7 +244,7 @@ final class HeldReadsTest {
     conditions.awaitCommits("totals");
     conditions.awaitCurrent("pages", "totals", "indexed");
     assertEquals(TOTAL, total("whole-totals"));
-    assertEquals("{\"id\":1}", wholePage());
+    assertEquals("{\"id\":1}", document("whole-pages"));
     Awaitility.await()
         .atMost(Duration.ofMinutes(2))
         .until(this::totals, found -> found.current().equals(found.serving()));
@@ -181,15 +252,22 @@ final class HeldReadsTest {
   }
 
   private void rebuildWhileHeld() {
-    String yaml = totals().serving().orElseThrow().yaml();
-    client.definitions().apply(yaml.replace("row.n", "(row.n)"));
+    rebuildWhileHeld("Aggregate", "totals", "row.n", "(row.n)");
+    assertEquals(TOTAL, client.signals().values("totals", "1").values());
+    rebuildWhileHeld("View", "tested", ": 0", ": 1");
+    assertEquals(
+        "{\"n\":7}", client.namespace("tested").get(Key.of("1")).orElseThrow().valueUtf8());
+  }
+
+  private void rebuildWhileHeld(String kind, String name, String text, String replacement) {
+    String yaml = client.definitions().get(kind, name).serving().orElseThrow().yaml();
+    client.definitions().apply(yaml.replace(text, replacement));
     Awaitility.await()
         .atMost(Duration.ofMinutes(1))
         .until(
             () ->
-                totals().current().orElseThrow().parts().stream()
+                client.definitions().get(kind, name).current().orElseThrow().parts().stream()
                     .anyMatch(part -> part.error().contains("no longer has the column n")));
-    assertEquals(TOTAL, client.signals().values("totals", "1").values());
   }
 
   private DefinitionDescription totals() {
@@ -200,8 +278,8 @@ final class HeldReadsTest {
     return client.signals().after(NOW).values(aggregate, "1").values();
   }
 
-  private String wholePage() {
-    return client.views().get("whole-pages", Key.of("1"), NOW).orElseThrow().valueUtf8();
+  private String document(String view) {
+    return client.views().get(view, Key.of("1"), NOW).orElseThrow().valueUtf8();
   }
 
   private void exposeHiddenValues(TestCluster cluster) throws Exception {

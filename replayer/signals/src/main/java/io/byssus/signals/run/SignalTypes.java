@@ -1,11 +1,13 @@
 package io.byssus.signals.run;
 
+import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.signals.spec.AggregateSpec;
+import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.SpecColumns;
 import io.byssus.signals.spec.SpecTypes;
@@ -13,6 +15,7 @@ import io.byssus.signals.spec.TypeWarnings;
 import io.byssus.tables.SourceDatabases;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.TableKind.Trait;
+import io.byssus.tables.types.FieldUses;
 import io.byssus.tables.types.StoredTypes;
 import io.byssus.tables.types.TableType;
 import io.byssus.tables.types.TypeAgreement;
@@ -21,7 +24,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,11 +76,16 @@ final class SignalTypes implements AutoCloseable {
 
   private StoredTypes propose() {
     Map<String, TableType> current = agreement.current(spec.inputTables());
-    var used = SpecColumns.of(spec);
-    for (TableInput table : spec.inputTables()) {
-      if (!table.isDerived() || Trait.DOCUMENTS.holdsFor(table.from())) {
-        Set<String> named = used.get(table.from()).get(table.table()).named();
-        agreement.requireFormerColumns(table, current.get(StoredTypes.name(table)), named);
+    Optional<StoredTypes> served =
+        StoredTypes.of(agreement.serving().flatMap(GenerationDescription::types));
+    for (EventSource source : spec.sources()) {
+      TableInput table = source.input().orElse(null);
+      if (served.isPresent()
+          && table != null
+          && (!table.isDerived() || Trait.DOCUMENTS.holdsFor(table.from()))) {
+        FieldUses.of(SpecColumns.uses(spec, source))
+            .requireFormer(
+                table.toString(), served.get().input(table), current.get(StoredTypes.name(table)));
       }
     }
     return SpecTypes.derive(spec, current);

@@ -40,13 +40,6 @@ public final class SpecColumns {
         : Set.of();
   }
 
-  /** The fields of a table's rows that must not be absent. See {@link FieldPaths#needed}. */
-  public static Set<List<String>> needed(EventSpec spec, EventSource source) {
-    Set<List<String>> needed = new HashSet<>();
-    uses(spec, source).forEach(use -> needed.addAll(use.needed()));
-    return needed;
-  }
-
   private static ColumnUse of(EventSpec spec, EventSource source) {
     Set<String> named = new HashSet<>();
     boolean whole = source.function().isPresent() || !spec.followsRows();
@@ -57,7 +50,8 @@ public final class SpecColumns {
     return new ColumnUse(named, whole);
   }
 
-  private static List<FieldPaths> uses(EventSpec spec, EventSource source) {
+  /** How each expression uses the rows of a source. */
+  public static List<FieldPaths> uses(EventSpec spec, EventSource source) {
     Optional<String> by =
         spec instanceof AggregateSpec aggregate ? aggregate.by() : Optional.empty();
     List<String> expressions = new ArrayList<>(List.of(source.where(), by.orElse(source.user())));

@@ -88,7 +88,7 @@ public final class SpecTypes {
       fields.keySet().removeAll(List.of(PARTITION_KEY, SORT_KEY, "user", "time", "id"));
     }
     return new TableType(
-        source.function().isPresent() ? Row.UNTYPED : new Row(fields),
+        source.function().isPresent() ? Row.UNTYPED : new Row(fields, table.row().ofTable()),
         table.key(),
         table.mutable());
   }

@@ -4,6 +4,7 @@ import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.SpecColumns;
 import io.byssus.tables.types.AbsentColumns;
+import io.byssus.tables.types.FieldUses;
 import io.byssus.tables.types.TableType;
 import java.util.Map;
 import java.util.Optional;
@@ -18,7 +19,10 @@ final class RowConverter {
     absent =
         source
             .input()
-            .map(input -> new AbsentColumns(input.from(), type, SpecColumns.needed(spec, source)));
+            .map(
+                input ->
+                    new AbsentColumns(
+                        input.from(), type, FieldUses.of(SpecColumns.uses(spec, source))));
   }
 
   /** Changes the event in place. */

@@ -2,6 +2,7 @@ package io.byssus.sinks.webhook;
 
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
+import io.byssus.definitions.DefinitionName;
 import io.byssus.expressions.CelExpression;
 import io.byssus.expressions.ExpressionTree;
 import io.byssus.expressions.JsonValues;
@@ -12,7 +13,10 @@ import io.byssus.sinks.tracking.TrackedChange;
 import io.byssus.sinks.tracking.TrackerFormat;
 import io.byssus.sinks.tracking.TrackerFormat.Encoded;
 import io.byssus.sinks.tracking.TrackerStep;
+import io.byssus.tables.TableKind.Trait;
 import io.byssus.tables.TableRecord;
+import io.byssus.tables.types.AbsentColumns;
+import io.byssus.tables.types.FieldUses;
 import io.byssus.tables.types.TableType;
 import java.util.List;
 import java.util.Map;
@@ -35,29 +39,34 @@ final class WebhookFormat implements TrackerFormat {
           Change.Type.TOO_LARGE,
           Change.Type.UNREADABLE);
 
+  private final DefinitionName input;
   private final Map<String, Object> expressions;
   private final Supplier<Optional<TableType>> types;
   private volatile Optional<TableType> type = Optional.empty();
   private volatile Optional<ExpressionTree> template = Optional.empty();
+  private volatile Optional<AbsentColumns> absent = Optional.empty();
   private final Set<String> named;
+
+  /** The default body of a member omits {@code until}, which every renewal changes. */
   private final boolean dropsUntil;
+
   private volatile String problem = "";
 
   /**
    * Compiles the expressions.
    *
    * @param named see {@link #namedColumns}
-   * @param dropsUntil whether the default body omits {@code until}, which every renewal changes
    * @param types returns the type of the rows; empty in a generation without types
    */
   WebhookFormat(
+      DefinitionName input,
       Map<String, Object> body,
       Set<String> named,
-      boolean dropsUntil,
       Supplier<Optional<TableType>> types) {
     this.expressions = body;
     this.named = named;
-    this.dropsUntil = dropsUntil;
+    this.input = input;
+    this.dropsUntil = Trait.MEMBERS.holdsFor(input);
     this.types = types;
   }
 
@@ -74,6 +83,9 @@ final class WebhookFormat implements TrackerFormat {
                           table.key(),
                           table.mutable()));
       template = Optional.of(new ExpressionTree(expressions, this::compile));
+      absent =
+          template.map(
+              all -> new AbsentColumns(input, type, FieldUses.of(all.uses(WebhookSpec.ROW))));
     }
   }
 
@@ -83,7 +95,8 @@ final class WebhookFormat implements TrackerFormat {
    */
   private static ValueType withoutIntegers(ValueType type) {
     if (type instanceof ValueType.Row row) {
-      return new ValueType.Row(Maps.transformValues(row.fields(), WebhookFormat::withoutIntegers));
+      return new ValueType.Row(
+          Maps.transformValues(row.fields(), WebhookFormat::withoutIntegers), row.ofTable());
     } else if (type instanceof ValueType.ListOf) {
       return new ValueType.ListOf(withoutIntegers(type.item()));
     }
@@ -130,6 +143,7 @@ final class WebhookFormat implements TrackerFormat {
     if (template.isEmpty()) {
       fields.remove("until");
     }
+    absent.ifPresent(columns -> columns.mark(fields));
     Object body =
         template
             .map(all -> all.evaluate(Map.of(WebhookSpec.ROW, fields), why -> problem = why))

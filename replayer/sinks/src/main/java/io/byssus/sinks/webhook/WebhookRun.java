@@ -26,7 +26,6 @@ import io.byssus.sinks.tracking.TrackerPlan;
 import io.byssus.sinks.tracking.TrackerRun;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableInput;
-import io.byssus.tables.TableKind.Trait;
 import io.byssus.tables.TopicClock.Stage;
 import io.byssus.tables.flow.FlowContext;
 import io.byssus.tables.flow.GenerationFlow;
@@ -88,9 +87,9 @@ public final class WebhookRun implements GenerationRun {
     this.types = new TypeAgreement(generation, context);
     this.format =
         new WebhookFormat(
+            sink.from(),
             spec.body(),
             spec.columns(sink).named(),
-            Trait.MEMBERS.holdsFor(sink.from()),
             () -> types.agreeOnInput(sink.inputTables().get(0)));
     this.roundsTotals =
         !generation.typed() && !spec.body().isEmpty() && ReleasedValues.hasTotals(sink.from());

@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * An HTTP endpoint that receives a request for each change of a table.
@@ -192,7 +193,10 @@ public record WebhookSpec(
     return sink.derived().isPresent()
         ? ColumnUse.WHOLE_ROWS
         : new ColumnUse(
-            new ExpressionTree(body, text -> new CelExpression(text, List.of(ROW))).fields(ROW),
+            new ExpressionTree(body, text -> new CelExpression(text, List.of(ROW)))
+                .uses(ROW).stream()
+                    .flatMap(use -> use.fields().stream())
+                    .collect(Collectors.toSet()),
             true);
   }
 

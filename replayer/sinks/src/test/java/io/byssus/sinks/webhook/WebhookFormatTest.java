@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.byssus.definitions.DefinitionName;
 import io.byssus.expressions.ValueType;
 import io.byssus.model.ErrorValue;
 import io.byssus.sinks.delivery.Change;
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class WebhookFormatTest {
+  private static final DefinitionName SOURCE = new DefinitionName("ChangeSource", "shop");
   private static final String KEY = "{\"id\":1}";
   private static final ByteArrayDeserializer BYTES = new ByteArrayDeserializer();
 
@@ -110,7 +112,7 @@ class WebhookFormatTest {
   void recordsThatLackAUsedColumnAreSkippedAndItsReturnReportsTheDifferences() {
     var format =
         new WebhookFormat(
-            Map.of("n", "row.n"), Set.of("n"), false, () -> Optional.of(TableType.UNKNOWN));
+            SOURCE, Map.of("n", "row.n"), Set.of("n"), () -> Optional.of(TableType.UNKNOWN));
     format.prepare();
     start(format);
     snapshot("a", "{'n':1}", "{'n':2}", "{'n':3}");
@@ -277,9 +279,30 @@ class WebhookFormatTest {
 
   private static WebhookFormat format(Map<String, Object> body, boolean dropsUntil) {
     var format =
-        new WebhookFormat(body, Set.of(), dropsUntil, () -> Optional.of(TableType.UNKNOWN));
+        new WebhookFormat(
+            dropsUntil ? new DefinitionName("Segment", "s") : SOURCE,
+            body,
+            Set.of(),
+            () -> Optional.of(TableType.UNKNOWN));
     format.prepare();
     return format;
+  }
+
+  @Test
+  void aColumnThatAViewHasLostIsAnErrorInTheBody() {
+    var type = new TableType(ValueType.Row.UNTYPED.with("n", ValueType.TEXT), List.of(), true);
+    var format =
+        new WebhookFormat(
+            new DefinitionName("View", "v"),
+            Map.of("n", "row.n"),
+            Set.of(),
+            () -> Optional.of(type));
+    format.prepare();
+    var row =
+        new TableRecord.Written(
+            new RowKey("1", ""), ByteString.copyFromUtf8("{\"m\":1}"), Optional.empty());
+
+    assertTrue(ErrorValue.occursIn(format.output(row, null, null).orElseThrow()));
   }
 
   @Test
@@ -291,9 +314,9 @@ class WebhookFormatTest {
             .with("total", ValueType.decimal(2));
     var format =
         new WebhookFormat(
+            SOURCE,
             Map.of("n", List.of("row.id + 1", "row.zip + row.zip", "row.total + 0.2")),
             Set.of(),
-            false,
             () -> Optional.of(new TableType(columns, List.of(), true)));
     format.prepare();
     var row = ByteString.copyFromUtf8("{\"id\":\"7\",\"zip\":\"10\",\"total\":987654321098765.43}");

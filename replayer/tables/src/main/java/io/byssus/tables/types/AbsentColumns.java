@@ -8,7 +8,6 @@ import io.byssus.tables.TableKind.Trait;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Puts error values in place of the columns that a view's documents have lost. A view that shows
@@ -17,39 +16,33 @@ import java.util.Set;
  */
 public final class AbsentColumns {
   private final Row type;
-  private final List<List<String>> paths;
+  private final FieldUses uses;
 
-  /**
-   * For one reader of a table. Does nothing unless that is a view with types.
-   *
-   * @param paths the fields that the reader needs
-   */
-  public AbsentColumns(DefinitionName input, Optional<TableType> type, Set<List<String>> paths) {
+  /** For one reader of a table. Does nothing unless that is a view with types. */
+  public AbsentColumns(DefinitionName input, Optional<TableType> type, FieldUses uses) {
     this.type = type.map(TableType::row).orElse(Row.UNTYPED);
-    this.paths = Trait.DOCUMENTS.holdsFor(input) ? List.copyOf(paths) : List.of();
+    this.uses = Trait.DOCUMENTS.holdsFor(input) ? uses : new FieldUses();
   }
 
   /** Changes a parsed row in place. */
   public void mark(Map<String, Object> row) {
-    for (List<String> path : paths) {
-      mark(row, type, path);
+    for (List<String> path : uses.named()) {
+      mark(row, type, path, 0);
     }
   }
 
   @SuppressWarnings("unchecked") // The types that JsonValues reads.
-  private static void mark(Object value, ValueType type, List<String> path) {
-    if (path.isEmpty() || ErrorValue.is(value)) {
+  private void mark(Object value, ValueType type, List<String> path, int depth) {
+    if (depth == path.size() || ErrorValue.is(value)) {
       return;
     }
-    String name = path.get(0);
+    String name = path.get(depth);
     if (value instanceof List<?> items) {
-      items.forEach(item -> mark(item, type.item(), path));
-    } else if (value instanceof Map<?, ?> row
-        && type instanceof Row declared
-        && declared.fields().containsKey(name)) {
+      items.forEach(item -> mark(item, type.item(), path, depth));
+    } else if (value instanceof Map<?, ?> row && type instanceof Row declared) {
       if (row.containsKey(name)) {
-        mark(row.get(name), declared.field(name), path.subList(1, path.size()));
-      } else if (!isUnmatchedJoin(row)) {
+        mark(row.get(name), declared.field(name), path, depth + 1);
+      } else if (uses.requires(declared, path.subList(0, depth + 1)) && !isUnmatchedJoin(row)) {
         ((Map<String, Object>) row).put(name, error(name).toMap());
       }
     }
@@ -63,7 +56,7 @@ public final class AbsentColumns {
   private static ErrorValue error(String column) {
     return new ErrorValue(
         ErrorValue.EVALUATION_FAILED,
-        "the view's documents no longer have the column %s; restore it, or edit the definitions that use it"
+        "the view's documents lack the column %s; restore it, or edit the definitions that use it"
             .formatted(column));
   }
 }

@@ -3,13 +3,16 @@ package io.byssus.tables.types;
 import static io.byssus.tables.namespace.NamespaceOrigin.PARTITION_KEY;
 import static io.byssus.tables.namespace.NamespaceOrigin.SORT_KEY;
 
+import com.google.common.collect.Maps;
 import io.byssus.expressions.JsonValues;
 import io.byssus.expressions.ValueType;
+import io.byssus.expressions.ValueType.ListOf;
 import io.byssus.expressions.ValueType.Row;
 import io.byssus.tables.origin.Table;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The type of a captured table, or of a definition's results.
@@ -29,7 +32,7 @@ public record TableType(Row row, List<ValueType> key, boolean mutable) {
   public static TableType of(Table table) {
     Map<String, ValueType> fields = new LinkedHashMap<>();
     table.columns().forEach((name, column) -> fields.put(name, column.valueType()));
-    var row = new Row(fields);
+    var row = new Row(fields, !fields.isEmpty() && !table.isSchemaless());
     // Capture writes binary keys in hexadecimal, which is ordered as text.
     List<ValueType> key =
         table.primaryKey().stream()
@@ -73,6 +76,7 @@ public record TableType(Row row, List<ValueType> key, boolean mutable) {
     json.put("columns", row.toJson());
     json.put("key", key.stream().map(ValueType::toJson).toList());
     json.put("mutable", mutable);
+    tableRows(row).ifPresent(rows -> json.put("tableRows", rows));
     return json;
   }
 
@@ -80,8 +84,35 @@ public record TableType(Row row, List<ValueType> key, boolean mutable) {
   public static TableType fromJson(Object json) {
     Map<?, ?> fields = (Map<?, ?>) json;
     return new TableType(
-        (Row) ValueType.fromJson(fields.get("columns")),
+        (Row) withTableRows(ValueType.fromJson(fields.get("columns")), fields.get("tableRows")),
         ((List<?>) fields.get("key")).stream().map(ValueType::fromJson).toList(),
         (Boolean) fields.get("mutable"));
+  }
+
+  /** The tree of fields that lead to a {@link Row#ofTable}, which has the member {@code ""}. */
+  private static Optional<Map<String, Object>> tableRows(ValueType type) {
+    if (type instanceof ListOf list) {
+      return tableRows(list.item());
+    }
+    Map<String, Object> tree = new LinkedHashMap<>();
+    if (type instanceof Row(Map<String, ValueType> fields, boolean ofTable)) {
+      fields.forEach((name, field) -> tableRows(field).ifPresent(rows -> tree.put(name, rows)));
+      if (ofTable) {
+        tree.put("", true);
+      }
+    }
+    return tree.isEmpty() ? Optional.empty() : Optional.of(tree);
+  }
+
+  private static ValueType withTableRows(ValueType type, Object stored) {
+    if (!(stored instanceof Map<?, ?> tree)) {
+      return type;
+    } else if (type instanceof ListOf list) {
+      return new ListOf(withTableRows(list.item(), tree));
+    }
+    return new Row(
+        Maps.transformEntries(
+            ((Row) type).fields(), (name, field) -> withTableRows(field, tree.get(name))),
+        Boolean.TRUE.equals(tree.get("")));
   }
 }

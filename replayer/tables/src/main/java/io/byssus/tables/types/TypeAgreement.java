@@ -1,6 +1,5 @@
 package io.byssus.tables.types;
 
-import com.google.common.collect.Sets;
 import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.ReplayerContext;
@@ -22,8 +21,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
@@ -105,33 +102,10 @@ public final class TypeAgreement {
     return types;
   }
 
-  /**
-   * Keeps a new generation from replacing held results with ones that lack a column.
-   *
-   * @param current the type that a table has now
-   * @param named the columns of it that the generation names
-   * @throws IllegalStateException if the table had one of them when the serving generation was
-   *     built
-   */
-  public void requireFormerColumns(TableInput table, TableType current, Set<String> named) {
+  /** The generation of this definition that serves reads. */
+  public Optional<GenerationDescription> serving() {
     DefinitionName name = generation.definition();
-    Set<String> former =
-        StoredTypes.of(
-                context
-                    .client()
-                    .definitions()
-                    .get(name.kind(), name.name())
-                    .serving()
-                    .flatMap(GenerationDescription::types))
-            .map(types -> types.input(table).row().fields().keySet())
-            .orElse(Set.of());
-    Set<String> present = current.row().fields().keySet();
-    Set<String> missing = Sets.difference(Sets.intersection(named, former), present);
-    if (!present.isEmpty() && !missing.isEmpty()) {
-      throw new IllegalStateException(
-          "%s no longer has the column %s; restore it, or edit the definition"
-              .formatted(table, String.join(" or ", new TreeSet<>(missing))));
-    }
+    return context.client().definitions().get(name.kind(), name.name()).serving();
   }
 
   private TableType captured(TableInput table) {

@@ -1,10 +1,10 @@
 package io.byssus.views.pipeline;
 
-import com.google.common.collect.HashMultimap;
-import com.google.common.collect.SetMultimap;
 import io.byssus.expressions.FieldPaths;
 import io.byssus.tables.ColumnUse;
 import io.byssus.tables.TableName;
+import io.byssus.tables.types.FieldUses;
+import io.byssus.tables.types.FieldUses.Use;
 import io.byssus.views.spec.RowExpression;
 import io.byssus.views.spec.ViewIndex;
 import io.byssus.views.spec.ViewJoin;
@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -24,13 +25,7 @@ import java.util.stream.Stream;
 public final class UsedColumns {
   private final Map<ViewTable, ColumnUse> tables = new HashMap<>();
 
-  private final SetMultimap<ViewTable, List<String>> needed = HashMultimap.create();
-
-  private enum Use {
-    NEEDED,
-    TESTED,
-    WHOLE
-  }
+  private final Map<ViewTable, FieldUses> fields = new HashMap<>();
 
   /** Analyses the joins and the expressions of a generation. */
   public UsedColumns(ViewSpec spec, ViewLayout layout) {
@@ -46,9 +41,9 @@ public final class UsedColumns {
     }
   }
 
-  /** The fields of a table that must not be absent. See {@link FieldPaths#needed}. */
-  Set<List<String>> needed(ViewTable table) {
-    return needed.get(table);
+  /** The fields of a table that the view names, at any depth. */
+  public FieldUses fields(ViewTable table) {
+    return fields.computeIfAbsent(table, _ -> new FieldUses());
   }
 
   /** The use of one of the view's tables. */
@@ -78,11 +73,11 @@ public final class UsedColumns {
     if (part instanceof String text) {
       var paths = new FieldPaths(RowExpression.of(text), RowExpression.ROW);
       for (List<String> path : paths.named()) {
-        addPath(path, paths.needed().contains(path) ? Use.NEEDED : Use.TESTED, table, joins);
+        addPath(path, Optional.of(FieldUses.use(paths, path)), table, joins);
       }
-      paths.whole().forEach(path -> addPath(path, Use.WHOLE, table, joins));
+      paths.whole().forEach(path -> addPath(path, Optional.empty(), table, joins));
     } else {
-      Collection<?> items = part instanceof Map<?, ?> fields ? fields.values() : (List<?>) part;
+      Collection<?> items = part instanceof Map<?, ?> members ? members.values() : (List<?>) part;
       items.forEach(item -> addExpressions(item, table, joins));
     }
   }
@@ -92,16 +87,18 @@ public final class UsedColumns {
     if (part instanceof String text) {
       for (var shown : new FieldPaths(RowExpression.of(text), RowExpression.ROW).whole()) {
         List<String> path = Stream.concat(shown.stream(), field.stream()).toList();
-        addPath(path, Use.NEEDED, spec.root(), spec.joins());
+        addPath(path, Optional.of(Use.INDEXED), spec.root(), spec.joins());
       }
     } else if (part instanceof List<?> items) {
       items.forEach(item -> addIndexed(item, field, spec));
-    } else if (part instanceof Map<?, ?> fields && !field.isEmpty()) {
-      addIndexed(fields.get(field.get(0)), field.subList(1, field.size()), spec);
+    } else if (part instanceof Map<?, ?> members && !field.isEmpty()) {
+      addIndexed(members.get(field.get(0)), field.subList(1, field.size()), spec);
     }
   }
 
-  private void addPath(List<String> path, Use use, ViewTable table, List<ViewJoin> joins) {
+  /** {@code use} is empty if the value is shown whole. */
+  private void addPath(
+      List<String> path, Optional<Use> use, ViewTable table, List<ViewJoin> joins) {
     if (!path.isEmpty()) {
       joins.stream()
           .filter(join -> join.name().equals(path.get(0)))
@@ -110,20 +107,18 @@ public final class UsedColumns {
               join -> addPath(path.subList(1, path.size()), use, join.table(), join.joins()),
               () -> {
                 addNamed(table, path.subList(0, 1));
-                if (use == Use.NEEDED) {
-                  needed.put(table, path);
-                }
+                use.ifPresent(named -> fields(table).add(path, named));
               });
-    } else if (use == Use.WHOLE) {
+    } else if (use.isEmpty()) {
       tables.merge(table, ColumnUse.WHOLE_ROWS, ColumnUse::and);
-      joins.forEach(join -> addPath(path, Use.WHOLE, join.table(), join.joins()));
+      joins.forEach(join -> addPath(path, use, join.table(), join.joins()));
     }
   }
 
-  /** Adds the columns of a join, which are always needed. */
+  /** Adds the columns of a join, which it always reads. */
   private void add(ViewTable table, List<String> columns) {
     addNamed(table, columns);
-    columns.forEach(column -> needed.put(table, List.of(column)));
+    columns.forEach(column -> fields(table).add(List.of(column), Use.READ));
   }
 
   private void addNamed(ViewTable table, List<String> columns) {

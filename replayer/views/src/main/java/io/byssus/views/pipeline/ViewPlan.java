@@ -80,7 +80,7 @@ public final class ViewPlan {
     var used = new UsedColumns(spec, layout);
     absent =
         tables.stream()
-            .map(table -> new AbsentColumns(table.input(), layout.type(table), used.needed(table)))
+            .map(table -> new AbsentColumns(table.input(), layout.type(table), used.fields(table)))
             .toList();
   }
 

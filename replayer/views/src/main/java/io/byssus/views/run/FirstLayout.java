@@ -7,10 +7,12 @@ import io.byssus.sinks.NamespaceTarget;
 import io.byssus.tables.SourceDatabases;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableInput;
+import io.byssus.tables.TableKind.Trait;
 import io.byssus.tables.ViewNames;
 import io.byssus.tables.origin.Table;
 import io.byssus.tables.types.TableType;
 import io.byssus.tables.types.TypeAgreement;
+import io.byssus.views.pipeline.UsedColumns;
 import io.byssus.views.pipeline.ViewLayout;
 import io.byssus.views.spec.ViewSpec;
 import io.byssus.views.spec.ViewTable;
@@ -92,9 +94,31 @@ final class FirstLayout {
           "the view's columns and keys were not checked because the database did not respond: "
               + e.getMessage());
     }
+    requireFormerColumns(layout);
     layouts.propose(
         format < TableInput.FORMAT
             ? layout
             : new DefaultAtomicity(generation, topics, context).choose(layout, tables, format));
+  }
+
+  /** The checks of expressions accept a column that is only tested, as with {@code has()}. */
+  private void requireFormerColumns(ViewLayout layout) {
+    Map<ViewTable, TableType> served =
+        types
+            .serving()
+            .map(old -> new ViewNames(context.clusterName(), names.view(), old.number()))
+            .flatMap(old -> new LayoutStore(context, old).read())
+            .map(ViewLayout::types)
+            .orElse(Map.of());
+    var used = new UsedColumns(spec, layout);
+    layout
+        .types()
+        .forEach(
+            (table, current) -> {
+              if (served.containsKey(table)
+                  && (!table.isDerived() || Trait.DOCUMENTS.holdsFor(table.input()))) {
+                used.fields(table).requireFormer(table.table(), served.get(table), current);
+              }
+            });
   }
 }

@@ -4,15 +4,22 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.yaml.Definitions;
+import io.byssus.expressions.ValueType;
+import io.byssus.expressions.ValueType.Row;
 import io.byssus.tables.ColumnUse;
 import io.byssus.tables.StaleColumns;
 import io.byssus.tables.TableName;
 import io.byssus.tables.ViewNames;
+import io.byssus.tables.types.AbsentColumns;
+import io.byssus.tables.types.TableType;
 import io.byssus.views.spec.ViewSource;
 import io.byssus.views.spec.ViewSpec;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -99,8 +106,15 @@ final class UsedColumnsTest {
     ViewSpec spec = Definitions.readStored(VIEW.formatted(expression), ViewSpec.KIND);
     var used = new UsedColumns(spec, ViewLayout.plain(spec));
     assertEquals(use("open user a"), used.of(spec.root()));
-    assertEquals(needed, used.needed(spec.root()).contains(List.of("a")));
-    assertTrue(used.needed(spec.root()).contains(List.of("user")), "the join's key");
+    var type =
+        new TableType(
+            new Row(Map.of("a", ValueType.TEXT, "user", ValueType.TEXT)), List.of(), true);
+    Map<String, Object> row = new HashMap<>(Map.of("id", 1));
+    new AbsentColumns(
+            new DefinitionName("View", "input"), Optional.of(type), used.fields(spec.root()))
+        .mark(row);
+    assertEquals(needed, row.containsKey("a"));
+    assertTrue(row.containsKey("user"), "the join's key");
   }
 
   private static ColumnUse use(String names) {
@@ -115,7 +129,8 @@ final class UsedColumnsTest {
   void onlyAChangedColumnHoldsAReaderOfWholeRows() {
     var added = new StaleColumns(false, Set.of("a"), Set.of());
     var changed = new StaleColumns(false, Set.of(), Set.of("a"));
-    assertFalse(added.then(changed).holds(use("* b")));
+    assertFalse(added.and(changed).holds(use("* b")));
+    assertTrue(added.then(changed).holds(use("* b")));
     assertTrue(changed.then(added).holds(use("* b")));
     assertFalse(changed.holds(use("b")));
     assertTrue(added.holds(use("a")));
