@@ -26,7 +26,9 @@ import java.util.random.RandomGenerator;
  * database does not change during a read with {@code --after now}.
  */
 final class SeededRun {
-  private static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("timeout", 120));
+  /** Exceeds the longest pause before a failed capture is restarted. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("timeout", 180));
+
   private static final Duration POLL = Duration.ofMillis(400);
 
   private final Plan plan;

@@ -26,6 +26,9 @@ final class ConnectorKeeper {
   private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
   private static final Duration LONGEST_PAUSE = Duration.ofMinutes(2);
 
+  /** After so long without a failure, the next one is a new outage, and is retried at once. */
+  private static final Duration RECOVERED_AFTER = Duration.ofSeconds(30);
+
   private final Map<String, Upkeep> connectors = new ConcurrentHashMap<>();
   private final Counter restarts;
   private final LongSupplier nanoTime;
@@ -134,7 +137,7 @@ final class ConnectorKeeper {
   private boolean longCalm(Upkeep upkeep) {
     synchronized (upkeep) {
       return !upkeep.underWay
-          && nanoTime.getAsLong() - upkeep.calmSince > 2 * LONGEST_PAUSE.toNanos();
+          && nanoTime.getAsLong() - upkeep.calmSince > RECOVERED_AFTER.toNanos();
     }
   }
 }
