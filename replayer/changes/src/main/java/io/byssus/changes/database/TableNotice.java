@@ -28,7 +28,9 @@ public final class TableNotice extends SourceRecord {
     /**
      * Logged changes were {@linkplain #skipped skipped}; another notice has the table read again.
      */
-    SKIPPED
+    SKIPPED,
+    /** The log may lack changes of the table; another notice has it read again. */
+    INTERRUPTED
   }
 
   private final Kind kind;

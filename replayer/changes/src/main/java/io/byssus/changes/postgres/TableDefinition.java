@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * A table as the catalog describes it at one moment.
@@ -48,6 +49,11 @@ record TableDefinition(
 
   boolean published() {
     return !membership.isEmpty();
+  }
+
+  /** Differs once the table was replaced, published again, or given other partitions. */
+  String origin() {
+    return Catalog.version(oid + "|" + membership + new TreeSet<>(partitions.keySet()));
   }
 
   boolean isCaptured() {

@@ -15,10 +15,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
-import java.util.TreeMap;
 
 /**
  * Tracks the definitions of the tables at the stream's position.
@@ -63,6 +63,7 @@ final class TableTracker {
   private final Map<TableName, SentColumns> sentColumns = new HashMap<>();
 
   private final Map<TableName, String> versions = new HashMap<>();
+  private final Map<TableName, String> origins = new HashMap<>();
   private final Map<TableName, TableDefinition> byName = new HashMap<>();
   private final Map<Long, TableDefinition> byOid = new HashMap<>();
   private final Queue<Skip> skips = new ArrayDeque<>();
@@ -97,8 +98,10 @@ final class TableTracker {
           var name = new TableName(parts[0], parts[1]);
           TableDefinition table = current.get(name);
           versions.put(name, UNKNOWN);
+          var content = new StoredContent(Objects.toString(stored.contents.get(key), ""));
+          content.origin().ifPresent(origin -> origins.put(name, origin));
           if (table != null && table.obstacle() == null && !obstacles.containsKey(name)) {
-            resume(table, version, stored.contents.get(key), hiding);
+            resume(table, version, content, hiding);
           }
         });
     unreported.addAll(Sets.difference(versions.keySet(), byName.keySet()));
@@ -107,13 +110,8 @@ final class TableTracker {
   }
 
   /** Adopts the current definition, if at most columns were added since the stored version. */
-  private void resume(TableDefinition now, Object version, Object content, boolean hiding) {
-
-    String prefix = contentPrefix(version, now);
-    Optional<Fingerprint> stored =
-        content instanceof String text && text.startsWith(prefix)
-            ? Optional.of(Fingerprint.parse(text.substring(prefix.length())))
-            : Optional.empty();
+  private void resume(TableDefinition now, Object version, StoredContent content, boolean hiding) {
+    Optional<Fingerprint> stored = content.fingerprint(version, now);
     if (now.version().equals(version)
         || stored.filter(old -> old.isKeptBy(now.content())).isPresent()) {
       put(now);
@@ -129,10 +127,6 @@ final class TableTracker {
             });
   }
 
-  private static String contentPrefix(Object version, TableDefinition table) {
-    return version + "/" + Catalog.version(new TreeMap<>(table.partitions()).toString()) + "/";
-  }
-
   /** The key of a table in the stored versions. */
   static String key(TableName table) {
     return table.database() + "\0" + table.table();
@@ -140,6 +134,7 @@ final class TableTracker {
 
   private void put(TableDefinition table) {
     versions.put(table.name(), table.version());
+    origins.put(table.name(), table.origin());
     byName.put(table.name(), table);
     byOid.put(table.oid(), table);
   }
@@ -317,6 +312,11 @@ final class TableTracker {
     }
     Map<TableName, String> earlier = Map.copyOf(versions);
     Map<Long, TableDefinition> known = Map.copyOf(byOid);
+    pending.tables.values().stream()
+        .filter(this::hasUnloggedRows)
+        .forEach(
+            table -> notices.add(TableNotice.Kind.INTERRUPTED, table.name(), StaleColumns.ALL, ""));
+    origins.clear();
     versions.clear();
     byName.clear();
     byOid.clear();
@@ -345,6 +345,12 @@ final class TableTracker {
     unsaved = true;
   }
 
+  /** Whether a table can have rows whose changes the stream has not contained. */
+  private boolean hasUnloggedRows(TableDefinition now) {
+    String origin = origins.get(now.name());
+    return origin != null && now.obstacle() == null && !origin.equals(now.origin());
+  }
+
   private StaleColumns stale(TableDefinition known, TableDefinition now) {
     if (known == null || !known.isCaptured()) {
       return StaleColumns.ALL;
@@ -367,11 +373,7 @@ final class TableTracker {
         (table, version) ->
             stored.put(key(table), newLabels.containsKey(table) ? UNKNOWN : version));
     Map<String, String> contents = new HashMap<>();
-    byName.forEach(
-        (name, table) ->
-            contents.put(
-                key(name),
-                contentPrefix(table.version(), table) + table.content().fingerprint().text()));
+    byName.forEach((name, table) -> contents.put(key(name), StoredContent.of(table).text()));
     return new Stored(stored, contents);
   }
 }

@@ -216,6 +216,7 @@ final class TableEvents {
         }
       }
       case SKIPPED -> {}
+      case INTERRUPTED -> out.interrupted(table, false, position, records);
       case SUSPECT -> {
         if (!status.isLeftOut(table)) {
           copies.suspect(notice, position, records);

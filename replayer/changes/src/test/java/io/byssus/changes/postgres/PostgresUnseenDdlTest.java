@@ -1,11 +1,13 @@
 package io.byssus.changes.postgres;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.changes.source.SentProbe;
 import io.byssus.databases.PostgresProcess;
 import io.byssus.ports.FreePorts;
 import io.byssus.tables.ChangeSourceSpec;
+import io.byssus.tables.ControlRecords;
 import io.byssus.tables.postgres.PostgresOrigin;
 import io.byssus.testkit.Program;
 import java.nio.file.Path;
@@ -18,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** DDL that shapes some changes, and is reverted before capture reads the catalog. */
+/** DDL whose intermediate state capture never finds in the catalog. */
 @Tag("slow")
 class PostgresUnseenDdlTest {
   private static PostgresProcess server;
@@ -70,6 +72,28 @@ class PostgresUnseenDdlTest {
         assertEquals(List.of(), mirrors.changes(table));
       }
       assertEquals(List.of("{\"id\":1,\"n\":1}"), rows.stream().distinct().toList());
+    }
+  }
+
+  @Test
+  void aReplacedTableIsInterruptedSoThatItsSnapshotReportsChanges() throws Exception {
+    server.execute("CREATE SCHEMA swapped", "CREATE TABLE swapped.t (id int PRIMARY KEY)");
+    try (var mirrors = new Mirrors(server, "swapped.t").awaitReady()) {
+      for (boolean stopped : List.of(false, true)) {
+        mirrors.records.clear();
+        if (stopped) {
+          mirrors.capture.stopTask();
+        }
+        server.execute(
+            "DROP TABLE swapped.t; CREATE TABLE swapped.t (id int PRIMARY KEY, %s int)"
+                .formatted(stopped ? "a" : "b"),
+            "INSERT INTO swapped.t VALUES (1, %d)".formatted(stopped ? 1 : 2));
+
+        mirrors.awaitEqual(server, "swapped.t");
+
+        assertTrue(
+            mirrors.records.toString().contains(ControlRecords.INTERRUPTED), "stopped: " + stopped);
+      }
     }
   }
 
