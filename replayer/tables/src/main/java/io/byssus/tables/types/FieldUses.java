@@ -46,7 +46,7 @@ public final class FieldUses {
 
   /** Adds a use. The fields of a result's key are no columns. */
   public void add(List<String> field, Use use) {
-    if (Set.of(PARTITION_KEY, SORT_KEY).contains(field.getFirst())) {
+    if (Set.of(PARTITION_KEY, SORT_KEY).contains(field.get(0))) {
       return;
     }
     named.add(field);
@@ -65,7 +65,7 @@ public final class FieldUses {
    * column that the table has lost.
    */
   boolean requires(Row type, List<String> field) {
-    boolean declared = type.fields().containsKey(field.getLast());
+    boolean declared = type.fields().containsKey(field.get(field.size() - 1));
     return (declared && type.ofTable()) || ((declared || type.ofTable()) && isUntested(field));
   }
 

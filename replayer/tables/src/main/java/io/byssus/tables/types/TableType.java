@@ -95,9 +95,10 @@ public record TableType(Row row, List<ValueType> key, boolean mutable) {
       return tableRows(list.item());
     }
     Map<String, Object> tree = new LinkedHashMap<>();
-    if (type instanceof Row(Map<String, ValueType> fields, boolean ofTable)) {
-      fields.forEach((name, field) -> tableRows(field).ifPresent(rows -> tree.put(name, rows)));
-      if (ofTable) {
+    if (type instanceof Row row) {
+      row.fields()
+          .forEach((name, field) -> tableRows(field).ifPresent(rows -> tree.put(name, rows)));
+      if (row.ofTable()) {
         tree.put("", true);
       }
     }
