@@ -210,7 +210,8 @@ final class ProbeResponder {
   /** Returns a hold that needs a person. It has no code if a correction may be on its way. */
   private Optional<Response> hold(Pending one, Probe.Table table) {
     TableName name = table.name();
-    boolean stuck = holds.isFailing(name) && due.stale(name).holds(table.use());
+    boolean stuck =
+        holds.isFailing(name) && holds.lasting(name, due.stale(name)).holds(table.use());
     return holds
         .cause(table)
         .or(() -> Optional.of(Code.TABLE_NOT_CAPTURED).filter(_ -> stuck))

@@ -170,7 +170,9 @@ final class SelfProbes {
   private Optional<HeldTable> hold(TableName table) {
     Optional<Code> cause = holds.cause(table);
     StaleColumns stale =
-        cause.isPresent() || stream.isSkipping(table) ? StaleColumns.ALL : due.stale(table);
+        cause.isPresent() || stream.isSkipping(table)
+            ? StaleColumns.ALL
+            : holds.lasting(table, due.stale(table));
     Set<String> missing = holds.columns().missing(table);
     if (stale.equals(StaleColumns.NONE) && missing.isEmpty()) {
       return Optional.empty();

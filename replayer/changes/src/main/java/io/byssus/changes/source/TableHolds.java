@@ -4,6 +4,7 @@ import com.google.common.collect.Sets;
 import io.byssus.changes.hiding.HiddenColumnGuard;
 import io.byssus.proto.kv.v1.ResultCondition.Code;
 import io.byssus.tables.Probe;
+import io.byssus.tables.StaleColumns;
 import io.byssus.tables.TableName;
 import java.util.Optional;
 import java.util.Set;
@@ -46,6 +47,11 @@ final class TableHolds {
   /** Whether a table's snapshot keeps failing. */
   boolean isFailing(TableName table) {
     return status.isFailing(table);
+  }
+
+  /** While a snapshot keeps failing, whole rows do not gain its new columns, so those hold them. */
+  StaleColumns lasting(TableName table, StaleColumns stale) {
+    return isFailing(table) ? stale.then(new StaleColumns(false, Set.of(), stale.added())) : stale;
   }
 
   /** Why no row of a table can be read; empty if the table is captured. */

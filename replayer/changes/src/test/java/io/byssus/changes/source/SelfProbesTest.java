@@ -150,6 +150,21 @@ final class SelfProbesTest implements ModelStream {
     assertEquals("", respond(new ColumnUse(Set.of("id"), false)).heldBy());
   }
 
+  @Test
+  void aNewColumnHoldsWholeRowsOnlyWhileItsSnapshotKeepsFailing() {
+    pollAt(10_000);
+    due.need(TABLE, new StaleColumns(false, Set.of("note"), Set.of()), false);
+    request(WHOLE_TABLE, RequestReader.OWN);
+    assertEquals(List.of(), pollAt(12_000).getHeldTables(0).getChangedColumnsList());
+    assertEquals("", respond(ColumnUse.WHOLE_ROWS).heldBy());
+
+    status.failing(TABLE, "the database user may not read this table");
+
+    assertEquals(List.of("note"), pollAt(14_000).getHeldTables(0).getChangedColumnsList());
+    assertEquals(Code.TABLE_NOT_CAPTURED, respond(ColumnUse.WHOLE_ROWS).hold());
+    assertEquals("", respond(new ColumnUse(Set.of("id"), false)).heldBy());
+  }
+
   private Probe.Response respond(ColumnUse use) {
     var probe =
         new Probe(UUID.randomUUID().toString(), List.of(new Probe.Table(TABLE, use)), false);
