@@ -18,6 +18,7 @@ _CODES = (
     "BEHIND",
     "REREADING",
     "INCOMPLETE",
+    "NEW_COLUMN",
     "INPUT_LOST",
     "COLUMN_MISSING",
     "TABLE_NOT_CAPTURED",

@@ -87,6 +87,7 @@ public final class ResultConditions {
           case COLUMN_MISSING -> "a used column was dropped or renamed";
           case HIDDEN_VALUES -> "a used table may contain hidden values";
           case INPUT_LOST -> "the result can lack some of its input";
+          case NEW_COLUMN -> "rows can lack a new column";
         };
     return cause.isEmpty()
         ? condition
@@ -156,12 +157,13 @@ public final class ResultConditions {
       case BEHIND, UNRECOGNIZED -> 1;
       case REREADING -> 2;
       case INCOMPLETE -> 3;
-      case INPUT_LOST -> 4;
-      case COLUMN_MISSING -> 5;
-      case TABLE_NOT_CAPTURED, TABLE_MISSING, TABLE_WITHHELD -> 6;
-      case PAUSED -> 7;
-      case FROZEN -> 8;
-      case HIDDEN_VALUES -> 9;
+      case NEW_COLUMN -> 4;
+      case INPUT_LOST -> 5;
+      case COLUMN_MISSING -> 6;
+      case TABLE_NOT_CAPTURED, TABLE_MISSING, TABLE_WITHHELD -> 7;
+      case PAUSED -> 8;
+      case FROZEN -> 9;
+      case HIDDEN_VALUES -> 10;
     };
   }
 }

@@ -35,6 +35,8 @@ public record ResultCondition(Code code, String reason) {
     INCOMPLETE,
     /** Input was lost, or belongs to an unknown key, so any result can lack its effect. */
     INPUT_LOST,
+    /** Whole rows can lack a new column until capture has read their table again. */
+    NEW_COLUMN,
     /** A code of a later release. */
     UNKNOWN;
 

@@ -141,9 +141,11 @@ public final class FreshnessReports {
       return ResultConditions.NONE;
     }
     String state =
-        code == Code.INPUT_LOST
-            ? "has lost input"
-            : ResultConditions.needsOperator(code) ? "holds the result" : "is behind";
+        switch (code) {
+          case INPUT_LOST -> "has lost input";
+          case NEW_COLUMN -> "has rows without a new column";
+          default -> ResultConditions.needsOperator(code) ? "holds the result" : "is behind";
+        };
     return condition(
         code,
         "%s %s %s, because %s; see 'byssus describe %1$s %2$s'"

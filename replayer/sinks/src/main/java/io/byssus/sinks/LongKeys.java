@@ -1,5 +1,7 @@
 package io.byssus.sinks;
 
+import java.util.regex.Pattern;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.hash.Hashing;
@@ -21,6 +23,8 @@ public final class LongKeys {
 
   private static final String PREFIX = ErrorValue.FIELD + ":";
 
+  private static final Pattern STAND_IN = Pattern.compile(PREFIX + "[0-9a-f]{64}(:\\d+)?");
+
   private LongKeys() {}
 
   /** The key if it fits, and otherwise its stand-in. */
@@ -41,6 +45,10 @@ public final class LongKeys {
 
   /** Whether {@link #fit} has made a key. */
   public static boolean isStandIn(RowKey key) {
-    return key.partitionKey().startsWith(PREFIX) || key.sortKey().startsWith(PREFIX);
+    return isStandIn(key.partitionKey()) || isStandIn(key.sortKey());
+  }
+
+  private static boolean isStandIn(String part) {
+    return part.startsWith(PREFIX) && STAND_IN.matcher(part).matches();
   }
 }

@@ -197,7 +197,7 @@ final class SeededRun {
         confirmed.add(reader);
       } else if (!migrations.has(Action.ADD_COLUMN)
           || !shop.history(reader).isPresentWithout(Migrations.ADDED, read)) {
-        // A wait does not cover a new column of whole rows, because adding one must hold nothing.
+        // A wait covers a new column of whole rows only briefly, and under load its mark can be late.
         report(Fault.OUTDATED_AFTER_WAIT, reader, difference.get());
       }
     }

@@ -1,5 +1,15 @@
 package io.byssus.systemtests.graph;
 
+import io.byssus.ports.FreePorts;
+
+import java.util.concurrent.CopyOnWriteArrayList;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import io.byssus.systemtests.counting.Receiver;
+
+import static io.byssus.client.ResultCondition.Code.NEW_COLUMN;
+
 import static io.byssus.client.ResultCondition.Code.BEHIND;
 import static io.byssus.client.ResultCondition.Code.COLUMN_MISSING;
 import static io.byssus.client.ResultCondition.Code.HIDDEN_VALUES;
@@ -41,7 +51,7 @@ import org.junit.jupiter.api.Test;
 
 /** Reads and waits state the holds of capture, and only for the results that they affect. */
 @Tag("slow")
-final class HeldReadsTest {
+final class HeldReadsTest implements Receiver.Listener {
   private static final String DEFINITIONS =
       """
       {apiVersion: byssus/v1, kind: ChangeSource, metadata: {name: holding}, spec: {partitions: 1,
@@ -49,6 +59,15 @@ final class HeldReadsTest {
         maskColumns: [shop.users.secret]}}
       ---
       {apiVersion: byssus/v1, kind: Sink, metadata: {name: mirror}, spec: {from: holding}}
+      ---
+      {apiVersion: byssus/v1, kind: ChangeSource, metadata: {name: slow}, spec: {partitions: 1,
+        mariadb: {address: "127.0.0.1:%1$d", user: capture, passwordFile: db}, tables: [wide.*],
+        snapshotRowsPerSecond: 10}}
+      ---
+      {apiVersion: byssus/v1, kind: Sink, metadata: {name: slow}, spec: {from: slow}}
+      ---
+      {apiVersion: byssus/v1, kind: Sink, metadata: {name: hook}, spec: {from: holding, tables: [shop.counter],
+        webhook: {url: "%2$s", secretFile: hook, body: {n: "has(row.n) ? row.n : 0"}}}}
       ---
       {apiVersion: byssus/v1, kind: View, metadata: {name: pages},
         spec: {from: holding, table: shop.counter, partitions: 1, document: {n: row.n},
@@ -105,6 +124,7 @@ final class HeldReadsTest {
   private static final After NOW = After.now().withTimeout(Duration.ofMinutes(2));
   private static final String TOTAL = "{\"count\":1,\"n\":7}";
 
+  private final List<String> received = new CopyOnWriteArrayList<>();
   private ByssusClient client;
   private EmbeddedMariaDb database;
   private ReadConditions conditions;
@@ -120,13 +140,17 @@ final class HeldReadsTest {
 
   private void run(TestCluster cluster) throws Exception {
     Files.writeString(cluster.directory().resolve("secrets/db"), EmbeddedMariaDb.CAPTURE_PASSWORD);
-    try (var started = EmbeddedMariaDb.start(cluster.directory().resolve("mariadb"));
+    Files.writeString(cluster.directory().resolve("secrets/hook"), Receiver.SECRET);
+    try (var receiver = new Receiver(FreePorts.nextUntilExit(), this);
+        var started = EmbeddedMariaDb.start(cluster.directory().resolve("mariadb"));
         ByssusClient opened = cluster.client().build()) {
       database = started;
       client = opened;
       conditions = new ReadConditions(client, cluster);
       database.execute(
           "CREATE DATABASE shop",
+          "CREATE DATABASE wide",
+          "CREATE TABLE wide.items (id INT PRIMARY KEY) SELECT 1 AS id",
           "CREATE TABLE shop.counter (id INT PRIMARY KEY, n INT) SELECT 1 AS id, 7 AS n",
           "CREATE TABLE shop.parts (id INT PRIMARY KEY, n INT) SELECT 1 AS id, 3 AS n",
           "CREATE TABLE shop.links (url VARCHAR(2000) CHARSET ascii PRIMARY KEY, part INT)",
@@ -137,7 +161,7 @@ final class HeldReadsTest {
       client
           .admin()
           .createNamespace(NamespaceSettings.of("blobs").withChangeRetention(Duration.ofHours(1)));
-      client.definitions().apply(DEFINITIONS.formatted(database.port()));
+      client.definitions().apply(DEFINITIONS.formatted(database.port(), receiver.url()));
       Awaitility.await()
           .atMost(Duration.ofMinutes(2))
           .untilAsserted(() -> assertEquals(List.of(), unserved()));
@@ -145,9 +169,22 @@ final class HeldReadsTest {
       breakAndCorrectAKey();
       writeAndRemoveALongKey();
       mirrorALongKey();
+      addAColumn();
       renameColumnAndDropTable();
       exposeHiddenValues(cluster);
+      received.removeIf("{\"n\":7}"::equals);
+      assertEquals(List.of(), received);
     }
+  }
+
+  @Override
+  public void add(JsonNode key, JsonNode data, boolean ignored) {
+    received.add(data.toString());
+  }
+
+  @Override
+  public void addViolation(String text) {
+    received.add(text);
   }
 
   private List<DefinitionDescription> unserved() {
@@ -179,6 +216,9 @@ final class HeldReadsTest {
       conditions.awaitCommits("links");
       assertEquals(List.of(), errors("links"));
     }
+    database.execute("INSERT INTO shop.links VALUES ('byssus_error:404', 1)");
+    conditions.awaitCommits("links");
+    assertEquals(List.of(false), errors("links"), "an ordinary key");
   }
 
   /** The text of a binary key is longer than the key. */
@@ -193,6 +233,24 @@ final class HeldReadsTest {
     Awaitility.await()
         .atMost(Duration.ofMinutes(1))
         .until(() -> errors("saved-blobs"), List::isEmpty);
+  }
+
+  /** The snapshot takes 15 seconds. */
+  private void addAColumn() {
+    database.execute(
+        "INSERT INTO wide.items SELECT seq FROM wide.seq_2_to_150",
+        "ALTER TABLE wide.items ADD size INT DEFAULT 3");
+    conditions.await("slow-items", NEW_COLUMN);
+    database.execute("INSERT INTO wide.items VALUES (200, 4)");
+    conditions.awaitCommits("slow-items");
+    assertEquals("{\"id\":200,\"size\":4}", item("200"));
+    conditions.awaitCurrent("slow-items");
+    assertEquals("{\"id\":150,\"size\":3}", item("150"));
+  }
+
+  private String item(String id) {
+    ReadOptions exact = ReadOptions.defaults().withConsistency(Consistency.LINEARIZABLE);
+    return client.namespace("slow-items").get(Key.of(id), exact).orElseThrow().valueUtf8();
   }
 
   private List<Boolean> errors(String namespace) {
@@ -254,6 +312,7 @@ final class HeldReadsTest {
   private void rebuildWhileHeld() {
     rebuildWhileHeld("Aggregate", "totals", "row.n", "(row.n)");
     assertEquals(TOTAL, client.signals().values("totals", "1").values());
+    rebuildWhileHeld("Sink", "hook", ": 0", ": 1");
     rebuildWhileHeld("View", "tested", ": 0", ": 1");
     assertEquals(
         "{\"n\":7}", client.namespace("tested").get(Key.of("1")).orElseThrow().valueUtf8());

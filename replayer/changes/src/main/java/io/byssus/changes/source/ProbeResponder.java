@@ -1,5 +1,7 @@
 package io.byssus.changes.source;
 
+import io.byssus.tables.StaleColumns;
+
 import io.byssus.changes.database.ChangeStream;
 import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.LogEnd;
@@ -34,6 +36,9 @@ final class ProbeResponder {
   /** A probe that was not repeated for this time has no caller. */
   private static final long EXPIRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+  /** By then, reads of the rows that lack a new column have the condition {@code NEW_COLUMN}. */
+  private static final long NEW_COLUMN_NANOS = TimeUnit.SECONDS.toNanos(5);
+
   private final ChangeStream stream;
   private final DueCopies due;
   private final TableHolds holds;
@@ -41,6 +46,9 @@ final class ProbeResponder {
   private final LongSupplier requestsRead;
   private final LongSupplier nanos;
   private final Map<String, Pending> pending = new HashMap<>();
+  private final Map<TableName, NewColumns> newColumns = new HashMap<>();
+
+  private record NewColumns(Set<String> names, long sinceNanos) {}
 
   private static final class Pending {
     final Probe probe;
@@ -245,9 +253,21 @@ final class ProbeResponder {
 
   private List<TableName> stale(Probe probe) {
     return probe.tables().stream()
-        .filter(table -> due.stale(table.name()).holds(table.use()))
+        .filter(table -> awaitsSnapshot(table, probe.passive()))
         .map(Probe.Table::name)
         .toList();
+  }
+
+  /** A read of whole rows waits for a new column only briefly, because a snapshot can take hours. */
+  private boolean awaitsSnapshot(Probe.Table table, boolean passive) {
+    StaleColumns stale = due.stale(table.name());
+    var found = new NewColumns(stale.added(), nanos.getAsLong());
+    NewColumns known =
+        newColumns.merge(table.name(), found, (old, _) -> old.names.equals(found.names) ? old : found);
+    return stale.holds(table.use())
+        || (!passive
+            && stale.widens(table.use())
+            && found.sinceNanos - known.sinceNanos < NEW_COLUMN_NANOS);
   }
 
   private static Optional<Response> snapshotOf(

@@ -35,7 +35,7 @@ final class SelfProbesTest implements ModelStream {
   private final DueCopies due = new DueCopies(() -> 0, new CopyProgress(Map.of()));
   private final TableHolds holds = ModelTopics.holds(status);
   private final ProbeResponder responder =
-      new ProbeResponder(this, due, holds, () -> requests, () -> requests, () -> 0);
+      new ProbeResponder(this, due, holds, () -> requests, () -> requests, () -> nowMs * 1_000_000);
   private final SelfProbes probes =
       new SelfProbes(this, due, status, holds, new ModelTopics(TABLE, () -> 0), () -> nowMs);
 
@@ -156,11 +156,14 @@ final class SelfProbesTest implements ModelStream {
     due.need(TABLE, new StaleColumns(false, Set.of("note"), Set.of()), false);
     request(WHOLE_TABLE, RequestReader.OWN);
     assertEquals(List.of(), pollAt(12_000).getHeldTables(0).getChangedColumnsList());
+    assertEquals(Code.REREADING, respond(ColumnUse.WHOLE_ROWS).hold(), "before reads are marked");
+    assertEquals("", respond(new ColumnUse(Set.of("id"), false)).heldBy());
+    nowMs = 17_000;
     assertEquals("", respond(ColumnUse.WHOLE_ROWS).heldBy());
 
     status.failing(TABLE, "the database user may not read this table");
 
-    assertEquals(List.of("note"), pollAt(14_000).getHeldTables(0).getChangedColumnsList());
+    assertEquals(List.of("note"), pollAt(20_000).getHeldTables(0).getChangedColumnsList());
     assertEquals(Code.TABLE_NOT_CAPTURED, respond(ColumnUse.WHOLE_ROWS).hold());
     assertEquals("", respond(new ColumnUse(Set.of("id"), false)).heldBy());
   }

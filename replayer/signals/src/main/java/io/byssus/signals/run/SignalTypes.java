@@ -76,17 +76,9 @@ final class SignalTypes implements AutoCloseable {
 
   private StoredTypes propose() {
     Map<String, TableType> current = agreement.current(spec.inputTables());
-    Optional<StoredTypes> served =
-        StoredTypes.of(agreement.serving().flatMap(GenerationDescription::types));
     for (EventSource source : spec.sources()) {
-      TableInput table = source.input().orElse(null);
-      if (served.isPresent()
-          && table != null
-          && (!table.isDerived() || Trait.DOCUMENTS.holdsFor(table.from()))) {
-        FieldUses.of(SpecColumns.uses(spec, source))
-            .requireFormer(
-                table.toString(), served.get().input(table), current.get(StoredTypes.name(table)));
-      }
+      var uses = FieldUses.of(SpecColumns.uses(spec, source));
+      source.input().ifPresent(table -> agreement.requireFormer(table, uses, current));
     }
     return SpecTypes.derive(spec, current);
   }

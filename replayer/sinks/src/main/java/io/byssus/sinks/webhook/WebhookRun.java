@@ -1,5 +1,7 @@
 package io.byssus.sinks.webhook;
 
+import io.byssus.tables.types.FieldUses;
+
 import io.byssus.clustermap.health.PartStates;
 import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.NextWork;
@@ -90,7 +92,7 @@ public final class WebhookRun implements GenerationRun {
             sink.from(),
             spec.body(),
             spec.columns(sink).named(),
-            () -> types.agreeOnInput(sink.inputTables().get(0)));
+            () -> types.agreeOnInput(sink.inputTables().getFirst(), FieldUses.of(spec.uses())));
     this.roundsTotals =
         !generation.typed() && !spec.body().isEmpty() && ReleasedValues.hasTotals(sink.from());
     this.secrets = new WebhookSecrets(spec, context.secrets());

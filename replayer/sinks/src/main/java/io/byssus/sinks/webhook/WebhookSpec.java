@@ -1,5 +1,7 @@
 package io.byssus.sinks.webhook;
 
+import io.byssus.expressions.FieldPaths;
+
 import com.google.common.net.InetAddresses;
 import io.byssus.definitions.ConnectionSettings;
 import io.byssus.definitions.Endpoints;
@@ -188,15 +190,17 @@ public record WebhookSpec(
     return WebhookRun.flow(sink, this, context);
   }
 
+  /** How the body's expressions use the row. */
+  List<FieldPaths> uses() {
+    return new ExpressionTree(body, text -> new CelExpression(text, List.of(ROW))).uses(ROW);
+  }
+
   /** The columns of the sink's table on which a body depends. */
   ColumnUse columns(SinkSpec sink) {
     return sink.derived().isPresent()
         ? ColumnUse.WHOLE_ROWS
         : new ColumnUse(
-            new ExpressionTree(body, text -> new CelExpression(text, List.of(ROW)))
-                .uses(ROW).stream()
-                    .flatMap(use -> use.fields().stream())
-                    .collect(Collectors.toSet()),
+            uses().stream().flatMap(use -> use.fields().stream()).collect(Collectors.toSet()),
             true);
   }
 

@@ -56,6 +56,9 @@ public final class HeldTables {
       Code usual = held.getLeftOut() ? Code.TABLE_NOT_CAPTURED : Code.REREADING;
       Code code = held.getCause() == Code.CODE_UNSPECIFIED ? usual : held.getCause();
       holds.add(new Hold(code, held.getAsOfMs(), reason(code, table, Set.of())));
+    } else if (stale.widens(use)) {
+      // The rows continue to change, so they do not age.
+      holds.add(new Hold(Code.NEW_COLUMN, Long.MAX_VALUE, reason(Code.NEW_COLUMN, table, Set.of())));
     }
     Map<String, Long> missing = Maps.filterKeys(held.getMissingColumnsMap(), use.named()::contains);
     if (!missing.isEmpty()) {
@@ -69,7 +72,7 @@ public final class HeldTables {
    */
   public static String reason(Code code, TableName table, Set<String> missing) {
     return switch (code) {
-      case REREADING -> Probe.REREADING + " of the table " + table + " again";
+      case REREADING, NEW_COLUMN -> Probe.REREADING + " of the table " + table + " again";
       case COLUMN_MISSING ->
           "the table %s no longer has the column %s (restore it, or edit the definitions that use it)"
               .formatted(table, String.join(" or ", new TreeSet<>(missing)));

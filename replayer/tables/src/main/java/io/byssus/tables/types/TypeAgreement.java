@@ -74,9 +74,29 @@ public final class TypeAgreement {
   }
 
   /** As {@link #agree}, for a generation that reads one table, and whose results have no type. */
-  public Optional<TableType> agreeOnInput(TableInput table) {
-    return agree(() -> new StoredTypes(TableType.UNKNOWN, current(List.of(table))))
+  public Optional<TableType> agreeOnInput(TableInput table, FieldUses uses) {
+    return agree(
+            () -> {
+              Map<String, TableType> current = current(List.of(table));
+              requireFormer(table, uses, current);
+              return new StoredTypes(TableType.UNKNOWN, current);
+            })
         .map(types -> types.input(table));
+  }
+
+  /**
+   * Applies {@link FieldUses#requireFormer} to the serving generation, if a table has columns.
+   *
+   * @param current the result of {@link #current}
+   */
+  public void requireFormer(TableInput table, FieldUses uses, Map<String, TableType> current) {
+    if (!table.isDerived() || Trait.DOCUMENTS.holdsFor(table.from())) {
+      StoredTypes.of(serving().flatMap(GenerationDescription::types))
+          .ifPresent(
+              served ->
+                  uses.requireFormer(
+                      table.toString(), served.input(table), current.get(StoredTypes.name(table))));
+    }
   }
 
   private Optional<StoredTypes> stored() {

@@ -1,5 +1,7 @@
 package io.byssus.tables.flow;
 
+import io.byssus.proto.kv.v1.ResultCondition.Code;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.byssus.definitions.DefinitionName;
@@ -28,6 +30,19 @@ final class HeldTablesTest {
         new DefinitionName("ChangeSource", "shop"),
         REPORT,
         Map.of(new TableName("shop", table), new ColumnUse(Set.of(column), false)));
+  }
+
+  @Test
+  void aNewColumnMarksWholeRowsWithoutAgeingThem() {
+    FreshnessReport.Builder report = REPORT.toBuilder();
+    report.getHeldTablesBuilder(0).clearChangedColumns().addAddedColumns("note");
+    FreshnessReport whole =
+        HeldTables.narrow(
+            new DefinitionName("ChangeSource", "shop"),
+            report.build(),
+            Map.of(new TableName("shop", "orders"), ColumnUse.WHOLE_ROWS));
+    assertEquals(Code.NEW_COLUMN, whole.getHold());
+    assertEquals(900, whole.getAsOfMs());
   }
 
   @Test
