@@ -29,6 +29,7 @@ import io.byssus.dispatcher.reads.TailService;
 import io.byssus.dispatcher.writes.FullDisks;
 import io.byssus.dispatcher.writes.FullNamespaces;
 import io.byssus.dispatcher.writes.PartUploads;
+import io.byssus.dispatcher.writes.ReplacedTables;
 import io.byssus.dispatcher.writes.WriteParts;
 import io.byssus.dispatcher.writes.WriteStreamHost;
 import io.byssus.model.StampTimes;
@@ -161,9 +162,11 @@ final class DispatcherAssembly implements NodeRuntime.Assembly {
     LogHost logHost = new LogHost(log);
     ShardRouter router = new ShardRouter(map::current, board, random, config.pool());
     FullDisks disks = new FullDisks(map::current, board, System::nanoTime);
+    var replaced = new ReplacedTables(map::current);
     board.onReport(
         step -> {
           disks.heard(step);
+          replaced.heard(step);
           if (logHost.open()) {
             logHost.wal().clock().heard(step.getShardClockMs(), step.getLogTimeMs());
           }
@@ -213,6 +216,7 @@ final class DispatcherAssembly implements NodeRuntime.Assembly {
             map::current,
             quotas,
             full,
+            replaced,
             lagging,
             router::reportedAgeMillis,
             logHost,

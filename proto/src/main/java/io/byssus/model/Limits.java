@@ -5,6 +5,9 @@ public final class Limits {
   /** Bytes of a partition key and a sort key together. */
   public static final int MAX_KEY_BYTES = 4 * 1024;
 
+  /** Bytes of the encoded key of a view's row. Two of them must fit into one key. */
+  public static final int MAX_VIEW_KEY_BYTES = 1_900;
+
   /** Bytes of a value. */
   public static final int MAX_VALUE_BYTES = 1024 * 1024;
 

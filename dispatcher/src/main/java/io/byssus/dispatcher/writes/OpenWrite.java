@@ -112,6 +112,7 @@ final class OpenWrite implements ShardWriter.Opening {
     int size = write.getSerializedSize();
     entry.count(write.getPartitionKey(), size);
     WriteChecks.check(write, batch, rules);
+    parts().replaced.check(rules);
     parts().full.admit(rules, write);
     admittedBytes = size;
     return QuotaGate.writeUnits(size);

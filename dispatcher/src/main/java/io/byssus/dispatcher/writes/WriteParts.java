@@ -38,6 +38,7 @@ public final class WriteParts {
   final Supplier<? extends ScheduledExecutorService> sendings;
   final DispatcherMetrics metrics;
   final FullNamespaces full;
+  final ReplacedTables replaced;
   private final LogHost logHost;
   private final Supplier<ClusterImage> map;
 
@@ -59,6 +60,7 @@ public final class WriteParts {
       Supplier<ClusterImage> map,
       QuotaGate quotas,
       FullNamespaces full,
+      ReplacedTables replaced,
       IntPredicate lagging,
       LongSupplier reportedAgeMillis,
       LogHost logHost,
@@ -88,6 +90,7 @@ public final class WriteParts {
     this.sendings = sendings;
     this.metrics = metrics;
     this.full = full;
+    this.replaced = replaced;
     this.logHost = logHost;
     this.map = map;
     metrics.gauge(

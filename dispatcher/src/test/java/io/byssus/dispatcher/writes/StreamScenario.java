@@ -84,6 +84,7 @@ abstract class StreamScenario {
                 () -> image,
                 id -> Optional.empty(),
                 new FullDisks(() -> image, new ReplicaBoard(() -> 0), () -> 0)),
+            new ReplacedTables(() -> image),
             shard -> false,
             () -> 0,
             logHost,

@@ -13,6 +13,7 @@ import io.byssus.dispatcher.calls.StampClock;
 import io.byssus.dispatcher.reads.ReadPath;
 import io.byssus.dispatcher.writes.FullDisks;
 import io.byssus.dispatcher.writes.FullNamespaces;
+import io.byssus.dispatcher.writes.ReplacedTables;
 import io.byssus.dispatcher.writes.UnaryWrite;
 import io.byssus.dispatcher.writes.WriteIntent;
 import io.byssus.dispatcher.writes.WriteParts;
@@ -122,6 +123,7 @@ final class DispatcherSeat {
                 map,
                 id -> Optional.empty(),
                 new FullDisks(map, new ReplicaBoard(() -> 0), () -> 0)),
+            new ReplacedTables(map),
             shard -> router.lagging(shard, LAG_LIMIT),
             router::reportedAgeMillis,
             logHost,

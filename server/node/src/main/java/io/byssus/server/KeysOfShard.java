@@ -42,6 +42,11 @@ record KeysOfShard(int namespaceId, ShardKeys asked)
   }
 
   @Override
+  public Optional<Key> absent(int index, KeyResult result) {
+    return result.hasAbsent() ? Optional.of(asked.getKeys(index)) : Optional.empty();
+  }
+
+  @Override
   public KeyResult failed(KeyError error) {
     return KeyResult.newBuilder().setError(error).build();
   }

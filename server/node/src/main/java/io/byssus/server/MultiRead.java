@@ -5,6 +5,7 @@ import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.Limits;
 import io.byssus.proto.internal.v1.ShardView;
+import io.byssus.proto.kv.v1.Key;
 import io.byssus.proto.kv.v1.KeyError;
 import io.byssus.proto.kv.v1.ReadContext;
 import io.byssus.storage.Shard;
@@ -51,6 +52,11 @@ final class MultiRead<R, S> {
 
     /** The values in a result. */
     Stream<ByteString> values(R result);
+
+    /** The key that a result has not found. */
+    default Optional<Key> absent(int index, R result) {
+      return Optional.empty();
+    }
 
     /**
      * The results, one for each thing that was read, in their order.
@@ -122,10 +128,15 @@ final class MultiRead<R, S> {
       for (int i = 0; i < asked.size(); i++) {
         results.add(asked.read(shard, i, this::take));
       }
-      return asked.results(
-          results,
-          Optional.of(
-              held.context(asked.namespaceId(), () -> results.stream().flatMap(asked::values))));
+      int id = asked.namespaceId();
+      ReadContext context = held.context(id, () -> results.stream().flatMap(asked::values));
+      for (int i = 0; i < results.size(); i++) {
+        Optional<Key> absent = asked.absent(i, results.get(i));
+        if (absent.isPresent()) {
+          context = held.results().markAbsent(context, id, absent.get());
+        }
+      }
+      return asked.results(results, Optional.of(context));
     }
 
     private boolean take(int recordBytes) {

@@ -48,7 +48,7 @@ final class RecordReads {
         request.getAtVersion() == 0
             ? shard.get(namespaceId, partitionKey, key.getSortKey())
             : shard.get(namespaceId, partitionKey, key.getSortKey(), request.getAtVersion());
-    return answer(held, namespaceId, found);
+    return answer(held, request, found);
   }
 
   /** The same without reading from disk; empty where that does not do. */
@@ -61,14 +61,16 @@ final class RecordReads {
     ReadableReplica.Held held = readable.held();
     MemoryRead read =
         shard.getFromMemory(request.getNamespaceId(), key.getPartitionKey(), key.getSortKey());
-    return read.known()
-        ? Optional.of(answer(held, request.getNamespaceId(), read.record()))
-        : Optional.empty();
+    return read.known() ? Optional.of(answer(held, request, read.record())) : Optional.empty();
   }
 
   private static GetResponse answer(
-      ReadableReplica.Held held, int namespaceId, Optional<StoredRecord> found) {
+      ReadableReplica.Held held, ShardGetRequest request, Optional<StoredRecord> found) {
+    int namespaceId = request.getNamespaceId();
     ReadContext context = held.context(namespaceId, () -> found.stream().map(StoredRecord::value));
+    if (found.isEmpty()) {
+      context = held.results().markAbsent(context, namespaceId, request.getKey());
+    }
     GetResponse.Builder answer = GetResponse.newBuilder();
     found.ifPresent(record -> answer.setRecord(encode(record)));
     return answer.setContext(context).build();

@@ -1,9 +1,15 @@
 package io.byssus.server;
 
+import static java.util.stream.Collectors.toMap;
+
+import io.byssus.clustermap.ClusterImage;
 import io.byssus.proto.admin.v1.DiskUsage;
 import io.byssus.proto.admin.v1.ReplicaState;
+import io.byssus.proto.internal.v1.NamespaceEntry;
+import io.byssus.proto.internal.v1.Replacement;
 import io.byssus.proto.internal.v1.ReplicaReport;
 import io.byssus.proto.internal.v1.WatchReplicasResponse;
+import io.byssus.proto.log.v1.NamespaceRules;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.storage.Shard;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -28,13 +34,16 @@ final class ReplicaFeed implements AutoCloseable {
   private static final int PERIODS_BETWEEN_ALL = 5;
 
   private final ReplicaHost host;
+  private final Supplier<ClusterImage> map;
   private final Supplier<DiskUsage> disk;
   private final PendingShards pending;
   private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
   private final ServiceLoop loop;
   private int period;
+  private long sentRevision;
 
-  ReplicaFeed(ReplicaHost host, Supplier<DiskUsage> disk) {
+  ReplicaFeed(ReplicaHost host, Supplier<ClusterImage> map, Supplier<DiskUsage> disk) {
+    this.map = map;
     this.disk = disk;
     this.host = host;
     this.pending = host.watch();
@@ -53,7 +62,7 @@ final class ReplicaFeed implements AutoCloseable {
     caller.setOnCancelHandler(() -> watchers.remove(watcher));
     watchers.add(watcher);
     List<ReplicaReport> reports = host.reports();
-    watcher.send(serverState(reports), reports, Set.of(), true);
+    watcher.send(serverState(reports, retiredVersions(map.get())), reports, Set.of(), true);
   }
 
   private void tick() {
@@ -73,20 +82,32 @@ final class ReplicaFeed implements AutoCloseable {
           report.ifPresent(reports::add);
           return report.isPresent() && report.get().getState() != ReplicaState.CAUGHT_UP;
         });
-    if (all || !visited.isEmpty()) {
+    ClusterImage image = map.get();
+    Map<Integer, Long> retired =
+        all || image.revision() != sentRevision ? retiredVersions(image) : Map.of();
+    sentRevision = image.revision();
+    if (all || !visited.isEmpty() || !retired.isEmpty()) {
       // After the reports: a replica that is reported as fresh has its times reported.
-      WatchReplicasResponse times = serverState(reports);
+      WatchReplicasResponse times = serverState(reports, retired);
       watchers.forEach(watcher -> watcher.send(times, reports, visited, all));
     }
   }
 
+  private static Map<Integer, Long> retiredVersions(ClusterImage image) {
+    return image.namespaces().stream()
+        .filter(entry -> entry.getReplacement().getRole() == Replacement.Role.PREVIOUS)
+        .map(NamespaceEntry::getRules)
+        .collect(toMap(NamespaceRules::getNamespaceId, NamespaceRules::getRetiredVersion));
+  }
+
   /**
-   * The times and the disk's room.
+   * The times, the disk's room and the replaced tables.
    *
    * @param reports include every replica that is not caught up
    */
-  private WatchReplicasResponse serverState(List<ReplicaReport> reports) {
-    WatchReplicasResponse.Builder state = times(host).toBuilder();
+  private WatchReplicasResponse serverState(
+      List<ReplicaReport> reports, Map<Integer, Long> retired) {
+    WatchReplicasResponse.Builder state = times(host).toBuilder().putAllRetiredVersions(retired);
     DiskUsage usage = disk.get();
     if (usage.hasWritableBytes()) {
       state.setWritableBytes(usage.getWritableBytes());
@@ -160,7 +181,10 @@ final class ReplicaFeed implements AutoCloseable {
       }
       sent.keySet().removeAll(removed);
       step.addAllRemoved(removed);
-      if (step.getReplicasCount() > 0 || step.getRemovedCount() > 0 || all) {
+      if (step.getReplicasCount() > 0
+          || step.getRemovedCount() > 0
+          || step.getRetiredVersionsCount() > 0
+          || all) {
         caller.onNext(step.build());
       }
     }

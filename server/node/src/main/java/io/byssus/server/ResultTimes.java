@@ -3,8 +3,10 @@ package io.byssus.server;
 import com.google.protobuf.ByteString;
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.model.ErrorValue;
+import io.byssus.model.Limits;
 import io.byssus.model.ResultConditions;
 import io.byssus.proto.internal.v1.HeartbeatResponse;
+import io.byssus.proto.kv.v1.Key;
 import io.byssus.proto.kv.v1.ReadContext;
 import io.byssus.proto.kv.v1.ResultCondition;
 import io.byssus.proto.kv.v1.ResultCondition.Code;
@@ -30,6 +32,13 @@ final class ResultTimes {
   private static final int MAX_REPORTS = 8;
   private static final ResultCondition HIDDEN =
       ResultConditions.anonymous(ResultConditions.of(Code.HIDDEN_VALUES, ""));
+
+  private static final ResultCondition LONG_KEY =
+      ResultConditions.of(
+          Code.INCOMPLETE,
+          ("an absent key may exceed a view's limit of %d bytes, although its row exists; 'byssus"
+                  + " dead-letters' shows such rows")
+              .formatted(Limits.MAX_VIEW_KEY_BYTES));
 
   private final Supplier<ClusterImage> map;
   private final boolean anonymous;
@@ -125,6 +134,25 @@ final class ResultTimes {
             .isPresent()
         ? ResultConditions.worse(reported, HIDDEN)
         : reported;
+  }
+
+  /**
+   * Marks a read that has not found a key, if a view could not store that key. A view's encoding
+   * can double a key's length.
+   */
+  ReadContext markAbsent(ReadContext read, int namespaceId, Key key) {
+    int bytes = key.getPartitionKey().size() + key.getSortKey().size();
+    boolean unknown =
+        2 * bytes > Limits.MAX_VIEW_KEY_BYTES
+            && map.get()
+                .namespace(namespaceId)
+                .filter(entry -> entry.getRules().getName().startsWith("_view-"))
+                .isPresent();
+    return unknown
+        ? read.toBuilder()
+            .setResultCondition(ResultConditions.worse(read.getResultCondition(), LONG_KEY))
+            .build()
+        : read;
   }
 
   /**

@@ -186,7 +186,8 @@ final class ServerAssembly implements NodeRuntime.Assembly {
                         map::current, store, storeRate, work, storage, loadRoom))
                 .start());
     node.closeAtStop("disk probe", room.startProbing(data.path()));
-    ReplicaFeed feed = node.closeAtStop("replica feed", new ReplicaFeed(host, room::measure));
+    ReplicaFeed feed =
+        node.closeAtStop("replica feed", new ReplicaFeed(host, map::current, room::measure));
     node.closeAtStop(
         "gRPC",
         node.listen(

@@ -136,7 +136,7 @@ final class ServedShard implements AutoCloseable {
     loops = new EventLoops("server-io", 1);
     gets = new GetStreams(waits, metrics.registry());
     streams = Threads.pool("streams", 2);
-    feed = new ReplicaFeed(host, DiskUsage::getDefaultInstance);
+    feed = new ReplicaFeed(host, () -> map, DiskUsage::getDefaultInstance);
     listener =
         GrpcListener.on(new HostPort("127.0.0.1", 0), new Readiness(), metrics.registry())
             .eventLoops(loops.group(), loops.serverChannelType())

@@ -1,33 +1,28 @@
 package io.byssus.systemtests.graph;
 
-import io.byssus.ports.FreePorts;
-
-import java.util.concurrent.CopyOnWriteArrayList;
-
-import com.fasterxml.jackson.databind.JsonNode;
-
-import io.byssus.systemtests.counting.Receiver;
-
-import static io.byssus.client.ResultCondition.Code.NEW_COLUMN;
-
 import static io.byssus.client.ResultCondition.Code.BEHIND;
 import static io.byssus.client.ResultCondition.Code.COLUMN_MISSING;
 import static io.byssus.client.ResultCondition.Code.HIDDEN_VALUES;
+import static io.byssus.client.ResultCondition.Code.INCOMPLETE;
 import static io.byssus.client.ResultCondition.Code.INPUT_LOST;
+import static io.byssus.client.ResultCondition.Code.NEW_COLUMN;
 import static io.byssus.client.ResultCondition.Code.TABLE_MISSING;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Streams;
 import io.byssus.client.After;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.Consistency;
 import io.byssus.client.Key;
+import io.byssus.client.Namespace;
 import io.byssus.client.NamespaceNotFoundException;
 import io.byssus.client.ReadOptions;
 import io.byssus.client.RefusedException;
+import io.byssus.client.ResultReport;
 import io.byssus.client.ScanAll;
 import io.byssus.client.admin.NamespaceSettings;
 import io.byssus.client.changes.ChangeKind;
@@ -37,14 +32,17 @@ import io.byssus.cluster.ClusterProcesses;
 import io.byssus.cluster.NodeRole;
 import io.byssus.mariadb.EmbeddedMariaDb;
 import io.byssus.model.ErrorValue;
+import io.byssus.ports.FreePorts;
 import io.byssus.systemtests.Retryable;
 import io.byssus.systemtests.TestCluster;
+import io.byssus.systemtests.counting.Receiver;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -210,6 +208,7 @@ final class HeldReadsTest implements Receiver.Listener {
       assertEquals("{\"links\":1}", document("linked"));
       conditions.awaitCommits("links");
       assertEquals(List.of(true), errors("links"));
+      assertAbsenceIsMarked(Key.of("x".repeat(2_000)));
 
       database.execute(removal);
       assertEquals("{\"links\":0}", document("linked"));
@@ -219,6 +218,16 @@ final class HeldReadsTest implements Receiver.Listener {
     database.execute("INSERT INTO shop.links VALUES ('byssus_error:404', 1)");
     conditions.awaitCommits("links");
     assertEquals(List.of(false), errors("links"), "an ordinary key");
+  }
+
+  private void assertAbsenceIsMarked(Key key) {
+    var single = new ResultReport();
+    var several = new ResultReport();
+    Namespace links = client.namespace("links");
+    links.get(key, ReadOptions.defaults().withResultReport(single));
+    links.multiGet(List.of(Key.of("a"), key), ReadOptions.defaults().withResultReport(several));
+    assertEquals(INCOMPLETE, single.condition().orElseThrow().code());
+    assertEquals(INCOMPLETE, several.condition().orElseThrow().code());
   }
 
   /** The text of a binary key is longer than the key. */

@@ -29,7 +29,7 @@ final class DisconnectedDispatcherTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   @Test
-  void linearizableReadsOfTheReplacedTableFail() throws Exception {
+  void linearizableReadsAndWritesOfTheReplacedTableFail() throws Exception {
     TestCluster.with(
         "disconnected",
         4,
@@ -73,6 +73,11 @@ final class DisconnectedDispatcherTest {
           assertRefused(
               cutOff.namespace("tolls"), key, linearizable.withDeadline(Duration.ofSeconds(6)));
         }
+      }
+      try (ByssusClient cutOff = only.writeDeadline(Duration.ofSeconds(6)).build()) {
+        Executable write = () -> cutOff.namespace("tolls").put(key, "lost");
+        String message = assertThrows(ByssusClientException.class, write).getMessage();
+        assertTrue(message.contains("the namespace was replaced"), message);
       }
     }
   }

@@ -1,5 +1,6 @@
 package io.byssus.views.pipeline;
 
+import io.byssus.model.Limits;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.types.OrderedText;
 import java.nio.charset.StandardCharsets;
@@ -11,8 +12,8 @@ import java.nio.charset.StandardCharsets;
  * @param key its key in the table
  */
 public record RowId(int table, RowKey key) {
-  /** Views take no longer keys: those of two rows stand together in one record. */
-  public static final int MOST_KEY_BYTES = 1_900;
+  /** Views take no longer keys. */
+  public static final int MOST_KEY_BYTES = Limits.MAX_VIEW_KEY_BYTES;
 
   /** The bytes that a key takes in stored keys, beside the letter before it. */
   public static int bytes(RowKey key) {
