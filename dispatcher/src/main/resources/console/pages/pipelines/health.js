@@ -30,7 +30,7 @@ import { duration, plural } from '../../lib/format.js';
 export const STALE_AFTER_MS = 15_000;
 
 /** These conditions follow from the state of a definition or of its inputs, which is shown instead of "Held". */
-const EXPLAINED_HOLDS = ['CODE_UNSPECIFIED', 'BEHIND', 'PAUSED', 'FROZEN', 'NEW_COLUMN'];
+const EXPLAINED_HOLDS = ['CODE_UNSPECIFIED', 'BEHIND', 'PAUSED', 'FROZEN'];
 
 /** The warnings that restate a setting or concern the report. Any other may mean wrong or incomplete results. */
 const ADVICE = /^(with 'publish: latest'|'windows' are aligned|the reports of \d+ replayers)/;

@@ -21,6 +21,10 @@ public final class ResultConditions {
           Code.INCOMPLETE,
           "a value in the response could not be computed; its 'byssus_error' has the cause");
 
+  /** The condition of whole rows during the snapshot for a new column. */
+  public static final ResultCondition NEW_COLUMN =
+      of(Code.NEW_COLUMN, "rows can lack a new column until capture has read their table again");
+
   /** The condition of a result that is old, or whose age is unknown, without a known cause. */
   public static final ResultCondition UNEXPLAINED =
       of(Code.BEHIND, "no recent freshness of the result is known; check 'byssus status'");
@@ -76,7 +80,7 @@ public final class ResultConditions {
   public static ResultCondition anonymous(ResultCondition condition) {
     String cause =
         switch (condition.getCode()) {
-          case CODE_UNSPECIFIED, INCOMPLETE -> "";
+          case CODE_UNSPECIFIED, INCOMPLETE, NEW_COLUMN -> "";
           case BEHIND, UNRECOGNIZED -> "the definition or one of its inputs is behind";
           case REREADING -> "capture is reading a used table again";
           case PAUSED -> "the definition or one of its inputs is paused";
@@ -87,7 +91,6 @@ public final class ResultConditions {
           case COLUMN_MISSING -> "a used column was dropped or renamed";
           case HIDDEN_VALUES -> "a used table may contain hidden values";
           case INPUT_LOST -> "the result can lack some of its input";
-          case NEW_COLUMN -> "rows can lack a new column";
         };
     return cause.isEmpty()
         ? condition

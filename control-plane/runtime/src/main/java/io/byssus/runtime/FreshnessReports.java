@@ -40,7 +40,9 @@ public final class FreshnessReports {
     for (String name :
         Sets.union(last.getHeldMirrorsMap().keySet(), next.getHeldMirrorsMap().keySet())) {
       FreshnessReport mirror = mergeWhole(ofNamespace(last, name), ofNamespace(next, name));
-      if (mirror.getAsOfMs() < others.getAsOfMs() || mirror.getHold() != others.getHold()) {
+      if (mirror.getAsOfMs() < others.getAsOfMs()
+          || mirror.getHold() != others.getHold()
+          || mirror.getNewColumn()) {
         merged.putHeldMirrors(name, mirror).setOtherMirrors(others);
       }
     }
@@ -88,6 +90,7 @@ public final class FreshnessReports {
     return report.hasOtherMirrors()
         ? report.getOtherMirrors()
         : hold(FreshnessReport.newBuilder().setAsOfMs(report.getAsOfMs()), condition(report))
+            .setNewColumn(report.getNewColumn())
             .build();
   }
 
@@ -141,11 +144,9 @@ public final class FreshnessReports {
       return ResultConditions.NONE;
     }
     String state =
-        switch (code) {
-          case INPUT_LOST -> "has lost input";
-          case NEW_COLUMN -> "has rows without a new column";
-          default -> ResultConditions.needsOperator(code) ? "holds the result" : "is behind";
-        };
+        code == Code.INPUT_LOST
+            ? "has lost input"
+            : ResultConditions.needsOperator(code) ? "holds the result" : "is behind";
     return condition(
         code,
         "%s %s %s, because %s; see 'byssus describe %1$s %2$s'"

@@ -77,11 +77,6 @@ public record StaleColumns(
     return Sets.intersection(missing, use.named());
   }
 
-  /** Whether a reader's rows are gaining a column. */
-  public boolean widens(ColumnUse use) {
-    return use.wholeRows() && !added.isEmpty();
-  }
-
   /** Whether a reader must wait. Whole rows gain a new column one by one. */
   public boolean holds(ColumnUse use) {
     return all

@@ -180,6 +180,11 @@ final class FreshnessBoard implements AutoCloseable {
         ResultConditions.worse(
             obstacle(subject, report),
             losses.getOrDefault(owner.generation, ResultConditions.NONE));
+    long ageMs = millis.getAsLong() - report.getAsOfMs();
+    if (report.getNewColumn()
+        && !ResultConditions.isSet(ResultConditions.atAge(condition, ageMs))) {
+      condition = ResultConditions.NEW_COLUMN;
+    }
     if (report.getAsOfMs() > 0) {
       response.putResultsAsOfMs(id, report.getAsOfMs());
     } else if (millis.getAsLong() - subject.generation.getServedMs()

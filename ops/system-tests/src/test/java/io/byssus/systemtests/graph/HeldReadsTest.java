@@ -64,6 +64,8 @@ final class HeldReadsTest implements Receiver.Listener {
       ---
       {apiVersion: byssus/v1, kind: Sink, metadata: {name: slow}, spec: {from: slow}}
       ---
+      {apiVersion: byssus/v1, kind: View, metadata: {name: wide-items}, spec: {from: slow, table: wide.items, partitions: 1}}
+      ---
       {apiVersion: byssus/v1, kind: Sink, metadata: {name: hook}, spec: {from: holding, tables: [shop.counter],
         webhook: {url: "%2$s", secretFile: hook, body: {n: "has(row.n) ? row.n : 0"}}}}
       ---
@@ -244,17 +246,18 @@ final class HeldReadsTest implements Receiver.Listener {
         .until(() -> errors("saved-blobs"), List::isEmpty);
   }
 
-  /** The snapshot takes 15 seconds. */
+  /** The snapshot takes 20 seconds. */
   private void addAColumn() {
-    database.execute(
-        "INSERT INTO wide.items SELECT seq FROM wide.seq_2_to_150",
-        "ALTER TABLE wide.items ADD size INT DEFAULT 3");
-    conditions.await("slow-items", NEW_COLUMN);
-    database.execute("INSERT INTO wide.items VALUES (200, 4)");
+    database.execute("INSERT INTO wide.items SELECT seq FROM wide.seq_2_to_200");
     conditions.awaitCommits("slow-items");
-    assertEquals("{\"id\":200,\"size\":4}", item("200"));
-    conditions.awaitCurrent("slow-items");
-    assertEquals("{\"id\":150,\"size\":3}", item("150"));
+    database.execute("ALTER TABLE wide.items ADD size INT DEFAULT 3");
+    conditions.await("slow-items", NEW_COLUMN);
+    conditions.await("wide-items", NEW_COLUMN);
+    database.execute("INSERT INTO wide.items VALUES (300, 4)");
+    conditions.awaitCommits("slow-items");
+    assertEquals("{\"id\":300,\"size\":4}", item("300"));
+    conditions.awaitCurrent("slow-items", "wide-items");
+    assertEquals("{\"id\":200,\"size\":3}", item("200"));
   }
 
   private String item(String id) {

@@ -1,13 +1,12 @@
 package io.byssus.changes.source;
 
-import io.byssus.tables.StaleColumns;
-
 import io.byssus.changes.database.ChangeStream;
 import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.LogEnd;
 import io.byssus.proto.kv.v1.ResultCondition.Code;
 import io.byssus.tables.Probe;
 import io.byssus.tables.Probe.Response;
+import io.byssus.tables.StaleColumns;
 import io.byssus.tables.TableName;
 import io.byssus.tables.flow.HeldTables;
 import java.util.ArrayList;
@@ -36,8 +35,8 @@ final class ProbeResponder {
   /** A probe that was not repeated for this time has no caller. */
   private static final long EXPIRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /** By then, reads of the rows that lack a new column have the condition {@code NEW_COLUMN}. */
-  private static final long NEW_COLUMN_NANOS = TimeUnit.SECONDS.toNanos(5);
+  /** Enough for the snapshot of a small table, and less than the default deadline of a read. */
+  private static final long NEW_COLUMN_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   private final ChangeStream stream;
   private final DueCopies due;
@@ -258,15 +257,19 @@ final class ProbeResponder {
         .toList();
   }
 
-  /** A read of whole rows waits for a new column only briefly, because a snapshot can take hours. */
+  /**
+   * A read of whole rows waits for a new column only briefly, because a snapshot can take hours.
+   */
   private boolean awaitsSnapshot(Probe.Table table, boolean passive) {
     StaleColumns stale = due.stale(table.name());
     var found = new NewColumns(stale.added(), nanos.getAsLong());
     NewColumns known =
-        newColumns.merge(table.name(), found, (old, _) -> old.names.equals(found.names) ? old : found);
+        newColumns.merge(
+            table.name(), found, (old, _) -> old.names.equals(found.names) ? old : found);
     return stale.holds(table.use())
         || (!passive
-            && stale.widens(table.use())
+            && table.use().wholeRows()
+            && !found.names.isEmpty()
             && found.sinceNanos - known.sinceNanos < NEW_COLUMN_NANOS);
   }
 

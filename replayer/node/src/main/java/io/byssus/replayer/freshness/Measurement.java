@@ -67,7 +67,7 @@ final class Measurement {
   private Map<TopicPartition, Long> roundEnds;
   private Map<TopicPartition, Long> passedEnds;
   private List<FreshnessReport> roundReports = List.of();
-  private Times measured = new Times(Map.of(), 0, MirrorTimes.UNKNOWN);
+  private Times measured = new Times(Map.of(), 0, MirrorTimes.UNKNOWN, false);
   private long startedMs;
   private long workAtMs;
   private long failingSinceMs;
@@ -77,12 +77,14 @@ final class Measurement {
   private String obstacle = "";
 
   /** The time of each input, and the earliest of them and of the event topics. */
-  private record Times(Map<DefinitionName, Long> inputs, long asOfMs, MirrorTimes mirrors) {
+  private record Times(
+      Map<DefinitionName, Long> inputs, long asOfMs, MirrorTimes mirrors, boolean newColumn) {
     /** A source that has restarted can report an earlier time for a table. */
     Times latest(Times other) {
       Map<DefinitionName, Long> both = new HashMap<>(inputs);
       other.inputs.forEach((input, timeMs) -> both.merge(input, timeMs, Math::max));
-      return new Times(both, Math.max(asOfMs, other.asOfMs), mirrors.latest(other.mirrors));
+      return new Times(
+          both, Math.max(asOfMs, other.asOfMs), mirrors.latest(other.mirrors), other.newColumn);
     }
   }
 
@@ -157,7 +159,10 @@ final class Measurement {
             whole.values().stream().map(FreshnessReport::getAsOfMs).reduce(nowMs, Math::min));
     Map<DefinitionName, Long> times = new HashMap<>();
     inputTimes().forEach((input, time) -> times.put(input, time.getAsOfMs()));
-    return new Times(times, times.values().stream().reduce(nowMs, Math::min), mirrors);
+    boolean newColumn =
+        whole.entrySet().stream()
+            .anyMatch(one -> narrow(one.getKey(), one.getValue()).getNewColumn());
+    return new Times(times, times.values().stream().reduce(nowMs, Math::min), mirrors, newColumn);
   }
 
   /** The current reports of the mirrors whose tables are held. */
@@ -191,9 +196,13 @@ final class Measurement {
         : inputTopics().stream().map(copies).flatMap(Optional::stream).toList();
   }
 
+  private FreshnessReport narrow(DefinitionName input, FreshnessReport whole) {
+    return lastFlow.map(known -> known.narrow().apply(input, whole)).orElse(whole);
+  }
+
   private InputFreshness inputTime(DefinitionName input) {
     FreshnessReport whole = reports.apply(inputs.get(input));
-    FreshnessReport used = lastFlow.map(known -> known.narrow().apply(input, whole)).orElse(whole);
+    FreshnessReport used = narrow(input, whole);
     var time =
         InputFreshness.newBuilder()
             .setKind(input.kind())
@@ -315,7 +324,8 @@ final class Measurement {
   /** The result of the last round, with the current obstacles. */
   synchronized FreshnessReport report() {
     ResultCondition own = behind(definition, obstacle);
-    FreshnessReport.Builder report = FreshnessReport.newBuilder().setAsOfMs(measured.asOfMs);
+    FreshnessReport.Builder report =
+        FreshnessReport.newBuilder().setAsOfMs(measured.asOfMs).setNewColumn(measured.newColumn);
     // An input that is held can also hold the stages, so its obstacle comes first.
     for (InputFreshness input : inputTimes().values().stream().sorted(BY_TIME).toList()) {
       var name = new DefinitionName(input.getKind(), input.getName());

@@ -6,19 +6,23 @@ import io.byssus.proto.internal.v1.FreshnessReport;
 import io.byssus.proto.kv.v1.ResultCondition;
 import io.byssus.runtime.FreshnessReports;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The times of a sink's mirrors. A held table ages only its own mirror.
  *
  * @param held the times of the mirrors whose tables are held, by the namespaces' own names
  * @param othersMs the time of all other mirrors
+ * @param newColumn the mirrors whose rows can lack a new column
  */
-record MirrorTimes(Map<String, Long> held, long othersMs) {
-  static final MirrorTimes UNKNOWN = new MirrorTimes(Map.of(), 0);
+record MirrorTimes(Map<String, Long> held, long othersMs, Set<String> newColumn) {
+  static final MirrorTimes UNKNOWN = new MirrorTimes(Map.of(), 0, Set.of());
 
   static MirrorTimes of(Map<String, FreshnessReport> held, long othersMs) {
     return new MirrorTimes(
-        Map.copyOf(Maps.transformValues(held, FreshnessReport::getAsOfMs)), othersMs);
+        Map.copyOf(Maps.transformValues(held, FreshnessReport::getAsOfMs)),
+        othersMs,
+        Set.copyOf(Maps.filterValues(held, FreshnessReport::getNewColumn).keySet()));
   }
 
   private long asOfMs(String mirror) {
@@ -30,7 +34,8 @@ record MirrorTimes(Map<String, Long> held, long othersMs) {
     return new MirrorTimes(
         Map.copyOf(
             Maps.transformEntries(next.held, (mirror, timeMs) -> Math.max(timeMs, asOfMs(mirror)))),
-        Math.max(othersMs, next.othersMs));
+        Math.max(othersMs, next.othersMs),
+        next.newColumn);
   }
 
   /**
@@ -44,7 +49,10 @@ record MirrorTimes(Map<String, Long> held, long othersMs) {
       Map<String, FreshnessReport> current,
       ResultCondition common) {
     for (String mirror : Sets.union(held.keySet(), current.keySet())) {
-      var own = FreshnessReport.newBuilder().setAsOfMs(asOfMs(mirror));
+      var own =
+          FreshnessReport.newBuilder()
+              .setAsOfMs(asOfMs(mirror))
+              .setNewColumn(newColumn.contains(mirror));
       if (current.containsKey(mirror)) {
         FreshnessReports.hold(own, FreshnessReports.condition(current.get(mirror)));
       }

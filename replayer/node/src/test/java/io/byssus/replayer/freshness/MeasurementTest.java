@@ -2,6 +2,7 @@ package io.byssus.replayer.freshness;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.MeasuredFlow;
@@ -91,6 +92,16 @@ final class MeasurementTest {
     FreshnessReport corrected = measure(FreshnessReport.newBuilder());
     assertMirror(corrected, "items", nowMs, Code.CODE_UNSPECIFIED);
     assertFalse(corrected.hasOtherMirrors());
+  }
+
+  @Test
+  void aNewColumnIsReportedUntilTheRowsOfItsSnapshotHaveBeenProcessed() {
+    assertTrue(measure(FreshnessReport.newBuilder().setNewColumn(true)).getNewColumn());
+
+    source = FreshnessReport.newBuilder().setAsOfMs(nowMs + 1_000).build();
+
+    assertTrue(sink.report().getNewColumn());
+    assertFalse(measure(FreshnessReport.newBuilder()).getNewColumn());
   }
 
   @Test

@@ -27,10 +27,12 @@ public final class HeldTables {
   static FreshnessReport narrow(
       DefinitionName input, FreshnessReport report, Map<TableName, ColumnUse> used) {
     List<Hold> holds = new ArrayList<>();
+    boolean newColumn = report.getNewColumn();
     for (HeldTable held : report.getHeldTablesList()) {
       var table = new TableName(held.getDatabase(), held.getTable());
       if (used.containsKey(table)) {
         addHolds(held, table, used.get(table), holds);
+        newColumn |= used.get(table).wholeRows() && held.getAddedColumnsCount() > 0;
       }
     }
     holds.removeIf(hold -> hold.code == Code.REREADING && hold.asOfMs >= report.getAsOfMs());
@@ -38,7 +40,8 @@ public final class HeldTables {
         FreshnessReport.newBuilder()
             .setAsOfMs(holds.stream().map(Hold::asOfMs).reduce(report.getAsOfMs(), Math::min))
             .setHeldBy(report.getHeldBy())
-            .setHold(report.getHold());
+            .setHold(report.getHold())
+            .setNewColumn(newColumn);
     for (Hold hold : holds) {
       FreshnessReports.hold(
           time, FreshnessReports.obstacle(hold.code, input.kind(), input.name(), hold.reason));
@@ -56,9 +59,6 @@ public final class HeldTables {
       Code usual = held.getLeftOut() ? Code.TABLE_NOT_CAPTURED : Code.REREADING;
       Code code = held.getCause() == Code.CODE_UNSPECIFIED ? usual : held.getCause();
       holds.add(new Hold(code, held.getAsOfMs(), reason(code, table, Set.of())));
-    } else if (stale.widens(use)) {
-      // The rows continue to change, so they do not age.
-      holds.add(new Hold(Code.NEW_COLUMN, Long.MAX_VALUE, reason(Code.NEW_COLUMN, table, Set.of())));
     }
     Map<String, Long> missing = Maps.filterKeys(held.getMissingColumnsMap(), use.named()::contains);
     if (!missing.isEmpty()) {
@@ -72,7 +72,7 @@ public final class HeldTables {
    */
   public static String reason(Code code, TableName table, Set<String> missing) {
     return switch (code) {
-      case REREADING, NEW_COLUMN -> Probe.REREADING + " of the table " + table + " again";
+      case REREADING -> Probe.REREADING + " of the table " + table + " again";
       case COLUMN_MISSING ->
           "the table %s no longer has the column %s (restore it, or edit the definitions that use it)"
               .formatted(table, String.join(" or ", new TreeSet<>(missing)));

@@ -1,8 +1,7 @@
 package io.byssus.tables.flow;
 
-import io.byssus.proto.kv.v1.ResultCondition.Code;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.definitions.DefinitionName;
 import io.byssus.proto.internal.v1.FreshnessReport;
@@ -41,7 +40,8 @@ final class HeldTablesTest {
             new DefinitionName("ChangeSource", "shop"),
             report.build(),
             Map.of(new TableName("shop", "orders"), ColumnUse.WHOLE_ROWS));
-    assertEquals(Code.NEW_COLUMN, whole.getHold());
+    assertTrue(whole.getNewColumn());
+    assertEquals("", whole.getHeldBy());
     assertEquals(900, whole.getAsOfMs());
   }
 
