@@ -44,7 +44,7 @@
       <artifactId>byssus-demo</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- PublicApiTest needs every command. -->
+    <!-- ReferenceTest needs every command. -->
     <dependency>
       <groupId>io.byssus</groupId>
       <artifactId>byssus-bench</artifactId>

@@ -2,9 +2,9 @@ package io.byssus.model;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Descriptors.Descriptor;
-import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.UnknownFieldSet;
 import io.byssus.proto.admin.v1.NamespaceSpec;
@@ -17,15 +17,9 @@ import io.byssus.proto.internal.v1.Node;
 import io.byssus.proto.internal.v1.RegisterNodeCommand;
 import io.byssus.proto.internal.v1.UndeleteNamespaceCommand;
 import io.byssus.proto.log.v1.LogRecord;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.HashSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -83,80 +77,37 @@ class FormatsTest {
 
   /**
    * Otherwise a cluster in the middle of an upgrade would store what its old release cannot read.
+   * The numbers are those of the releases, and never change.
    */
   @ParameterizedTest
-  @CsvSource({"d1b5257, 1", "262c6f7, 2", "7d6f1294, 3", "67ff5257, 4"})
-  void everyFieldThatWasAddedToStoredMessagesNamesTheFormatThatBroughtIt(String commit, int format)
-      throws IOException {
-    Set<String> released = released(commit, "field ");
-    Set<Descriptor> stored = stored();
-    Set<String> unmarked = new TreeSet<>();
-    for (Descriptor message : stored) {
-      boolean messageIsReleased =
-          message.getFields().stream().anyMatch(field -> released.contains(field.getFullName()));
-      for (FieldDescriptor field : message.getFields()) {
-        int since = field.getOptions().getExtension(FormatProto.sinceFormat);
-        boolean marked = since > format && since <= Formats.HIGHEST;
-        // The fields of a new message came with the field that holds it.
-        if (messageIsReleased && marked == released.contains(field.getFullName())) {
-          unmarked.add(field.getFullName());
-        }
+  @CsvSource({"1, 154", "2, 272", "3, 481", "4, 550", "5, 690"})
+  void nothingIsAddedToAReleasedFormat(int format, int fieldsAndValues) {
+    Set<String> stored = new TreeSet<>();
+    addStored(ControlCommand.getDescriptor(), format, stored);
+    addStored(ControlSnapshot.getDescriptor(), format, stored);
+    addStored(LogRecord.getDescriptor(), format, stored);
+    assertEquals(
+        fieldsAndValues,
+        stored.size(),
+        "mark each new field with since_format, and each new value with value_since_format");
+  }
+
+  private static void addStored(Descriptor message, int format, Set<String> names) {
+    for (FieldDescriptor field : message.getFields()) {
+      int since = field.getOptions().getExtension(FormatProto.sinceFormat);
+      assertTrue(since <= Formats.HIGHEST, field.getFullName());
+      if (since > format || !names.add(field.getFullName())) {
+        continue;
       }
-    }
-    assertEquals(Set.of(), unmarked, "since_format of these is missing or wrong");
-  }
-
-  /** Otherwise members of two releases would decide differently about one command. */
-  @ParameterizedTest
-  @CsvSource({"d1b5257, 1", "262c6f7, 2", "7d6f1294, 3", "67ff5257, 4"})
-  void everyValueThatWasAddedToStoredEnumsNamesTheFormatThatBroughtIt(String commit, int format)
-      throws IOException {
-    Set<String> released = released(commit, "value ");
-    Set<String> unmarked = new TreeSet<>();
-    for (Descriptor message : stored()) {
-      for (FieldDescriptor field : message.getFields()) {
-        if (field.getJavaType() != FieldDescriptor.JavaType.ENUM) {
-          continue;
-        }
-        List<EnumValueDescriptor> values = field.getEnumType().getValues();
-        boolean enumIsReleased =
-            values.stream().anyMatch(value -> released.contains(value.getFullName()));
-        for (EnumValueDescriptor value : values) {
-          int since = value.getOptions().getExtension(FormatProto.valueSinceFormat);
-          boolean marked = since > format && since <= Formats.HIGHEST;
-          if (enumIsReleased && marked == released.contains(value.getFullName())) {
-            unmarked.add(value.getFullName());
-          }
-        }
-        assertFalse(enumIsReleased && field.isRepeated(), field + ": lists are not looked through");
+      if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
+        addStored(field.getMessageType(), format, names);
+      } else if (field.getJavaType() == FieldDescriptor.JavaType.ENUM) {
+        assertFalse(field.isRepeated(), field + ": Formats does not examine lists of values");
+        field.getEnumType().getValues().stream()
+            .filter(
+                value -> value.getOptions().getExtension(FormatProto.valueSinceFormat) <= format)
+            .forEach(value -> names.add(value.getFullName()));
       }
-    }
-    assertEquals(Set.of(), unmarked, "value_since_format of these is missing or wrong");
-  }
-
-  private static Set<String> released(String commit, String what) throws IOException {
-    return Files.readAllLines(Path.of("src", "test", "resources", "protocol-" + commit + ".txt"))
-        .stream()
-        .filter(line -> line.startsWith(what))
-        .map(line -> line.split(" ")[1])
-        .collect(Collectors.toSet());
-  }
-
-  private static Set<Descriptor> stored() {
-    Set<Descriptor> stored = new HashSet<>();
-    List.of(
-            ControlCommand.getDescriptor(),
-            ControlSnapshot.getDescriptor(),
-            LogRecord.getDescriptor())
-        .forEach(root -> reach(root, stored));
-    return stored;
-  }
-
-  private static void reach(Descriptor message, Set<Descriptor> found) {
-    if (found.add(message)) {
-      message.getFields().stream()
-          .filter(field -> field.getJavaType() == FieldDescriptor.JavaType.MESSAGE)
-          .forEach(field -> reach(field.getMessageType(), found));
     }
   }
 

@@ -2,7 +2,6 @@ package io.byssus.proto;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumDescriptor;
@@ -52,7 +51,6 @@ import io.byssus.proto.operations.v1.OperationsProto;
 import io.byssus.proto.signals.v1.SignalsProto;
 import io.byssus.proto.views.v1.ViewsProto;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -67,8 +65,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Holds the protocol to what it has promised. {@code protocol.txt} lists every field, value and
  * call by name, number and type; whoever adds one adds its line there, and nobody takes a line away
- * or changes it. {@code protocol-COMMIT.txt} is the same list as of a release; {@code
- * PublicApiTest} in {@code ops/system-tests} records it.
+ * or changes it.
  */
 class ProtocolTest {
   private static final Path SOURCES = Path.of("src", "main", "protobuf");
@@ -140,25 +137,6 @@ class ProtocolTest {
         Set.of(),
         unlisted,
         "these are new: add their lines to " + PROMISED + " (see " + FOUND + ")");
-  }
-
-  @Test
-  void nothingReleasedIsRemovedRenumberedOrRetyped() throws IOException {
-    Set<String> found = new TreeSet<>();
-    FILES.forEach(file -> describe(file, found));
-    Set<String> broken = new TreeSet<>();
-    int releases = 0;
-    try (DirectoryStream<Path> lists =
-        Files.newDirectoryStream(PROMISED.getParent(), "protocol-*.txt")) {
-      for (Path list : lists) {
-        releases++;
-        Files.readAllLines(list).stream()
-            .filter(line -> !found.contains(line))
-            .forEach(line -> broken.add(list.getFileName() + ": " + line));
-      }
-    }
-    assertTrue(releases >= 4, "the list of d1b5257, 262c6f7, 7d6f1294 or 67ff5257 is missing");
-    assertEquals(Set.of(), broken, "these lines were released and are no longer true");
   }
 
   @Test

@@ -92,16 +92,22 @@ public final class ReleasedBuild {
     return sources;
   }
 
+  /** Writes some paths of a commit into a folder; all of them if none is given. */
+  public static void extract(String commit, Path folder, String... paths) throws Exception {
+    Program.GIT.require();
+    Path archive = Files.createDirectories(folder).resolve("sources.tar");
+    var git = new ArrayList<>(List.of("git", "archive", "--output", archive.toString(), commit));
+    git.addAll(List.of(paths));
+    run(SourceTree.find().root(), git);
+    run(folder, List.of("tar", "-xf", archive.toString()));
+    Files.delete(archive);
+  }
+
   private static void build(String commit, Path sources) throws Exception {
     if (Files.exists(sources)) {
       Directories.delete(sources);
     }
-    Files.createDirectories(sources);
-    Path archive = sources.resolve("sources.tar");
-    Path root = SourceTree.find().root();
-    run(root, List.of("git", "archive", "--output", archive.toString(), commit));
-    run(sources, List.of("tar", "-xf", archive.toString()));
-    Files.delete(archive);
+    extract(commit, sources);
     List<String> maven = new ArrayList<>(List.of("mvn", "-q", "-B", "-ntp"));
     maven.addAll(ONLY_JARS);
     // Set by Surefire and Failsafe. The enclosing build has downloaded most dependencies there.

@@ -1,2 +1,2 @@
-/** Compatibility with released commits: their public API, and the data that they stored. */
+/** Upgrades of the data and the definitions that released commits have stored. */
 package io.byssus.systemtests.compat;

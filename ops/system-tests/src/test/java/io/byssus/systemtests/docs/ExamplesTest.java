@@ -87,11 +87,22 @@ final class ExamplesTest {
 
   @TestFactory
   List<DynamicTest> everyExampleWorksAsShown() throws Exception {
-    Path root = SourceTree.find().root();
+    return examples(SourceTree.find().root());
+  }
+
+  @TestFactory
+  List<DynamicTest> theExamplesOfTheLastReleaseStillWork() throws Exception {
+    return examples(ReleasedManual.extract(folder.resolve("released")));
+  }
+
+  private List<DynamicTest> examples(Path root) throws Exception {
     Pattern selected = Pattern.compile(System.getProperty("byssus.examples", ""));
     ExampleRunner runner = start();
     List<DynamicTest> tests = new ArrayList<>();
     for (String page : PAGES.stream().filter(selected.asPredicate()).toList()) {
+      if (!Files.exists(root.resolve(page))) {
+        continue;
+      }
       MarkdownFile.read(root.resolve(page)).blocks().stream()
           .filter(block -> !block.isExempt() && ExampleRunner.canRun(block))
           .forEach(block -> tests.add(dynamicTest(block.place(), () -> run(runner, block))));

@@ -1,7 +1,5 @@
 package io.byssus.systemtests.docs;
 
-import static io.byssus.systemtests.compat.MetricFacts.NAME;
-import static io.byssus.systemtests.compat.MetricFacts.REGISTERS_METERS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -21,6 +19,12 @@ import java.util.regex.Pattern;
  * receives the name, and the meaning from the next string literal, so a metric needs a description.
  */
 final class MetricReference {
+  private static final Pattern REGISTERS_METERS =
+      Pattern.compile("(?i)gauge|counter|timer|\\bMeters\\b");
+
+  /** Matches a metric name as a string literal; group 1 is the name. */
+  private static final Pattern NAME = Pattern.compile("\"(byssus(\\.[a-z0-9]+){2,})\"");
+
   private static final String LITERAL = "\"(?:[^\"\\\\]|\\\\.)*+\"";
   private static final Pattern METER =
       Pattern.compile(
