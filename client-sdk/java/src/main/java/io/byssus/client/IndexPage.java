@@ -13,10 +13,6 @@ import java.util.Optional;
  */
 public record IndexPage(
     List<Document> documents, Optional<String> nextPage, boolean scanLimitReached) {
-  /** A page within its scan budget. */
-  public IndexPage(List<Document> documents, Optional<String> nextPage) {
-    this(documents, nextPage, false);
-  }
 
   /** Copies the list. */
   public IndexPage {

@@ -37,7 +37,10 @@ public record ReadOptions(
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),
-          OptionalLong.empty());
+          OptionalLong.empty(),
+          0,
+          Optional.empty(),
+          Optional.empty());
 
   /** Checks that a deadline and a maximum age are positive. */
   public ReadOptions {
@@ -51,35 +54,6 @@ public record ReadOptions(
       throw new IllegalArgumentException(
           "maxResultAge must be positive, got " + maxResultAge.get());
     }
-  }
-
-  /** Options without a maximum age and without a report. */
-  public ReadOptions(
-      Optional<Duration> deadline,
-      Optional<Consistency> consistency,
-      Optional<Session> session,
-      Optional<Criticality> criticality,
-      OptionalLong atVersion,
-      int namespaceId) {
-    this(
-        deadline,
-        consistency,
-        session,
-        criticality,
-        atVersion,
-        namespaceId,
-        Optional.empty(),
-        Optional.empty());
-  }
-
-  /** Options for whichever namespace has the name. */
-  public ReadOptions(
-      Optional<Duration> deadline,
-      Optional<Consistency> consistency,
-      Optional<Session> session,
-      Optional<Criticality> criticality,
-      OptionalLong atVersion) {
-    this(deadline, consistency, session, criticality, atVersion, 0);
   }
 
   /** Everything as the client was built. */

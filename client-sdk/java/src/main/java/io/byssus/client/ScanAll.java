@@ -23,14 +23,9 @@ public record ScanAll(int parallelism, List<Integer> shards) {
     shards = List.copyOf(shards);
   }
 
-  /** All shards. */
-  public ScanAll(int parallelism) {
-    this(parallelism, List.of());
-  }
-
   /** Four shards at a time. */
   public static ScanAll defaults() {
-    return new ScanAll(DEFAULT_PARALLELISM);
+    return new ScanAll(DEFAULT_PARALLELISM, List.of());
   }
 
   /** The same with another number of shards at a time. */

@@ -37,7 +37,8 @@ public record WriterOptions(
           Optional.empty(),
           Optional.empty(),
           8_192,
-          64L * 1024 * 1024);
+          64L * 1024 * 1024,
+          Optional.empty());
 
   /** Checks that what must be positive is. */
   public WriterOptions {
@@ -53,24 +54,6 @@ public record WriterOptions(
               + " and "
               + maxOpenBytes);
     }
-  }
-
-  /** Options that do not wait for disk space. */
-  public WriterOptions(
-      Optional<Duration> deadline,
-      Optional<Acknowledgement> acknowledgement,
-      Optional<Session> session,
-      Optional<Criticality> criticality,
-      int maxOpenWrites,
-      long maxOpenBytes) {
-    this(
-        deadline,
-        acknowledgement,
-        session,
-        criticality,
-        maxOpenWrites,
-        maxOpenBytes,
-        Optional.empty());
   }
 
   /** As the client was built; at most 8,192 open writes of 64 MiB. */

@@ -46,7 +46,7 @@ final class ScanAllTest extends WriteScenario {
   @Test
   void everyRecordComesOnceHoweverManyShardsAreReadAtATime() {
     for (int parallelism : new int[] {1, 3, 64}) {
-      assertEquals(RECORDS, read(new ScanAll(parallelism)).size());
+      assertEquals(RECORDS, read(ScanAll.defaults().withParallelism(parallelism)).size());
     }
   }
 
@@ -103,7 +103,7 @@ final class ScanAllTest extends WriteScenario {
     for (int i = 0; i < 80; i++) {
       places.put(Key.of("large " + i, ""), large);
     }
-    try (ScanAllCursor all = places.scanAll(new ScanAll(2))) {
+    try (ScanAllCursor all = places.scanAll(ScanAll.defaults().withParallelism(2))) {
       while (all.next().valueBytes() < large.length) {
         // Small records fit into gRPC's own buffers.
       }

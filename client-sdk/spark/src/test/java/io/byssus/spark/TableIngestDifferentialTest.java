@@ -329,7 +329,9 @@ final class TableIngestDifferentialTest {
             generation,
             partition,
             offset++,
-            begin));
+            begin,
+            false,
+            Optional.empty()));
   }
 
   private void load(String name, Instant now) {

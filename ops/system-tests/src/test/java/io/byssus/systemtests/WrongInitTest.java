@@ -34,9 +34,9 @@ final class WrongInitTest {
 
     try (ByssusClient client = cluster.client().build()) {
       String id = client.admin().describeCluster().id();
-      ClusterSettings sameName = new ClusterSettings("test", 7, 2, 2, 1);
+      ClusterSettings sameName = new ClusterSettings("test", 7, 2, 2, 1, false);
       assertEquals(id, client.admin().replaceCluster(sameName));
-      ClusterSettings right = new ClusterSettings("right", 9, 1, 2, 1);
+      ClusterSettings right = new ClusterSettings("right", 9, 1, 2, 1, false);
       assertEquals(id, client.admin().replaceCluster(right));
 
       client.admin().createNamespace("places");

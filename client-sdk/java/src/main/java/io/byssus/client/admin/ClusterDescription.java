@@ -28,28 +28,4 @@ public record ClusterDescription(
     boolean placed,
     int format,
     int highestFormat,
-    int logReplicationFactor) {
-  /** A cluster of format 1, with a log as the brokers are set. */
-  public ClusterDescription(
-      String id,
-      String name,
-      int shardCount,
-      int replicationFactor,
-      int expectedServers,
-      long revision,
-      boolean logReady,
-      boolean placed) {
-    this(
-        id,
-        name,
-        shardCount,
-        replicationFactor,
-        expectedServers,
-        revision,
-        logReady,
-        placed,
-        1,
-        1,
-        0);
-  }
-}
+    int logReplicationFactor) {}

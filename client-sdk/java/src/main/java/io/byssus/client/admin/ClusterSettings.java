@@ -36,14 +36,4 @@ public record ClusterSettings(
     }
     return shards;
   }
-
-  /** Settings with exactly so many copies of the log. */
-  public ClusterSettings(
-      String name,
-      int shardCount,
-      int replicationFactor,
-      int expectedServers,
-      int logReplicationFactor) {
-    this(name, shardCount, replicationFactor, expectedServers, logReplicationFactor, false);
-  }
 }

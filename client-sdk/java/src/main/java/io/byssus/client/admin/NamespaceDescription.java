@@ -29,40 +29,6 @@ public record NamespaceDescription(
     Optional<String> servedAs,
     Optional<Instant> deleteAt) {
 
-  /** One that is not deleted automatically. */
-  public NamespaceDescription(
-      NamespaceSettings settings,
-      int id,
-      long rulesVersion,
-      Instant created,
-      NamespaceState state,
-      Optional<Instant> undeleteUntil,
-      Optional<NamespaceSizes> sizes,
-      Optional<String> servedAs) {
-    this(
-        settings,
-        id,
-        rulesVersion,
-        created,
-        state,
-        undeleteUntil,
-        sizes,
-        servedAs,
-        Optional.empty());
-  }
-
-  /** One that no definition keeps up to date. */
-  public NamespaceDescription(
-      NamespaceSettings settings,
-      int id,
-      long rulesVersion,
-      Instant created,
-      NamespaceState state,
-      Optional<Instant> undeleteUntil,
-      Optional<NamespaceSizes> sizes) {
-    this(settings, id, rulesVersion, created, state, undeleteUntil, sizes, Optional.empty());
-  }
-
   /** Its name. */
   public String name() {
     return settings.name();

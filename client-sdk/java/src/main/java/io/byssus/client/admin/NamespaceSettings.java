@@ -41,24 +41,6 @@ public record NamespaceSettings(
     Objects.requireNonNull(changeRetention);
   }
 
-  /** Settings without a change retention. */
-  public NamespaceSettings(
-      String name,
-      ConflictRule conflictRule,
-      Optional<Duration> defaultTtl,
-      Optional<Duration> tombstoneRetention,
-      int maxVersions,
-      ReadDefaults readDefaults) {
-    this(
-        name,
-        conflictRule,
-        defaultTtl,
-        tombstoneRetention,
-        maxVersions,
-        readDefaults,
-        Optional.empty());
-  }
-
   /**
    * A namespace of {@code LOG_ORDER} whose records live without end, in one version each, and whose
    * readers see what they wrote.
@@ -70,7 +52,8 @@ public record NamespaceSettings(
         Optional.empty(),
         Optional.empty(),
         1,
-        ReadDefaults.of(ReadLevel.SESSION));
+        ReadDefaults.of(ReadLevel.SESSION),
+        Optional.empty());
   }
 
   /** The same under another rule. */
@@ -136,6 +119,12 @@ public record NamespaceSettings(
   /** The same settings, without retained changes. */
   public NamespaceSettings withoutChangeRetention() {
     return new NamespaceSettings(
-        name, conflictRule, defaultTtl, tombstoneRetention, maxVersions, readDefaults);
+        name,
+        conflictRule,
+        defaultTtl,
+        tombstoneRetention,
+        maxVersions,
+        readDefaults,
+        Optional.empty());
   }
 }

@@ -32,43 +32,4 @@ public record NodeDescription(
   public NodeDescription {
     labels = Map.copyOf(labels);
   }
-
-  /** A node that reports no disk. */
-  public NodeDescription(
-      String id,
-      NodeRole role,
-      String address,
-      boolean up,
-      boolean leader,
-      int replicas,
-      Map<String, String> labels,
-      boolean draining,
-      boolean unprotected) {
-    this(id, role, address, up, leader, replicas, labels, draining, unprotected, Optional.empty());
-  }
-
-  /** A node without unprotected ports. */
-  public NodeDescription(
-      String id,
-      NodeRole role,
-      String address,
-      boolean up,
-      boolean leader,
-      int replicas,
-      Map<String, String> labels,
-      boolean draining) {
-    this(id, role, address, up, leader, replicas, labels, draining, false);
-  }
-
-  /** A node that is not being emptied. */
-  public NodeDescription(
-      String id,
-      NodeRole role,
-      String address,
-      boolean up,
-      boolean leader,
-      int replicas,
-      Map<String, String> labels) {
-    this(id, role, address, up, leader, replicas, labels, false);
-  }
 }

@@ -23,16 +23,4 @@ public record ReplicaDescription(
     long lagRecords,
     long recordsEstimate,
     long diskBytes,
-    boolean leaving) {
-  /** A replica that stays. */
-  public ReplicaDescription(
-      String nodeId,
-      ReplicaState state,
-      String haltReason,
-      Optional<Position> applied,
-      long lagRecords,
-      long recordsEstimate,
-      long diskBytes) {
-    this(nodeId, state, haltReason, applied, lagRecords, recordsEstimate, diskBytes, false);
-  }
-}
+    boolean leaving) {}

@@ -27,10 +27,4 @@ public record ShardDescription(
     standby = List.copyOf(standby);
     differing = List.copyOf(differing);
   }
-
-  /** A shard without standby or differing replicas. */
-  public ShardDescription(
-      int shard, int incarnation, long epoch, String feedOwner, List<ReplicaDescription> replicas) {
-    this(shard, incarnation, epoch, feedOwner, replicas, List.of(), List.of());
-  }
 }

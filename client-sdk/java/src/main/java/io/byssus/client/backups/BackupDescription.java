@@ -26,18 +26,4 @@ public record BackupDescription(
     boolean scheduled,
     long bytes,
     long newDataBytes,
-    Optional<String> problem) {
-  /** A backup without a known problem. */
-  public BackupDescription(
-      long number,
-      String url,
-      Instant started,
-      Optional<Instant> completed,
-      Optional<Instant> expires,
-      boolean scheduled,
-      long bytes,
-      long newDataBytes) {
-    this(
-        number, url, started, completed, expires, scheduled, bytes, newDataBytes, Optional.empty());
-  }
-}
+    Optional<String> problem) {}

@@ -34,29 +34,11 @@ public record RestoreSettings(
     Objects.requireNonNull(name);
   }
 
-  /** Settings with the backup's number of shards. */
-  public RestoreSettings(
-      String backupUrl,
-      String name,
-      int replicationFactor,
-      int expectedServers,
-      int logReplicationFactor,
-      boolean limitLogReplicasToBrokers) {
-    this(
-        backupUrl,
-        name,
-        replicationFactor,
-        expectedServers,
-        logReplicationFactor,
-        limitLogReplicasToBrokers,
-        0);
-  }
-
   /**
    * The backup's name and replication factor, and a log with 3 copies, or with one per broker if
    * Kafka has fewer brokers.
    */
   public static RestoreSettings of(String backupUrl) {
-    return new RestoreSettings(backupUrl, "", 0, 0, SAFE_LOG_REPLICAS, true);
+    return new RestoreSettings(backupUrl, "", 0, 0, SAFE_LOG_REPLICAS, true, 0);
   }
 }

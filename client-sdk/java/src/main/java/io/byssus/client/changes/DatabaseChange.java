@@ -40,68 +40,6 @@ public record DatabaseChange(
     boolean beforeUnknown,
     Optional<Instant> expires) {
 
-  /** A change of a row that does not expire. */
-  public DatabaseChange(
-      ChangeKind kind,
-      String table,
-      String key,
-      String before,
-      String after,
-      Instant committed,
-      boolean snapshot,
-      boolean replayed,
-      int generation,
-      int partition,
-      long offset,
-      long snapshotBegin,
-      boolean beforeUnknown) {
-    this(
-        kind,
-        table,
-        key,
-        before,
-        after,
-        committed,
-        snapshot,
-        replayed,
-        generation,
-        partition,
-        offset,
-        snapshotBegin,
-        beforeUnknown,
-        Optional.empty());
-  }
-
-  /** A change whose {@code before} is empty only if there was no row. */
-  public DatabaseChange(
-      ChangeKind kind,
-      String table,
-      String key,
-      String before,
-      String after,
-      Instant committed,
-      boolean snapshot,
-      boolean replayed,
-      int generation,
-      int partition,
-      long offset,
-      long snapshotBegin) {
-    this(
-        kind,
-        table,
-        key,
-        before,
-        after,
-        committed,
-        snapshot,
-        replayed,
-        generation,
-        partition,
-        offset,
-        snapshotBegin,
-        false);
-  }
-
   /**
    * Whether something happened that the subscriber did not know. Whoever acts on events looks at
    * these alone; whoever keeps a copy applies every change.

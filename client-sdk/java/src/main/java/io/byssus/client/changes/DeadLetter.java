@@ -15,10 +15,4 @@ import java.time.Instant;
  * @param id identifies the letter among those of the serving generation
  */
 public record DeadLetter(
-    String table, String key, String reason, Instant found, int partition, long offset, long id) {
-  /** A letter with the id 0. */
-  public DeadLetter(
-      String table, String key, String reason, Instant found, int partition, long offset) {
-    this(table, key, reason, found, partition, offset, 0);
-  }
-}
+    String table, String key, String reason, Instant found, int partition, long offset, long id) {}

@@ -27,19 +27,4 @@ public record AppliedDefinition(
     warnings = List.copyOf(warnings);
     schemaProblems = List.copyOf(schemaProblems);
   }
-
-  /** A result without a check of tables. */
-  public AppliedDefinition(
-      DefinitionDescription definition,
-      DefinitionChange change,
-      List<String> warnings,
-      boolean inPlace) {
-    this(definition, change, warnings, inPlace, List.of(), Optional.empty());
-  }
-
-  /** A result that is not a change in place. */
-  public AppliedDefinition(
-      DefinitionDescription definition, DefinitionChange change, List<String> warnings) {
-    this(definition, change, warnings, false);
-  }
 }

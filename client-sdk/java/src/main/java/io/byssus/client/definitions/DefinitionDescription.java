@@ -40,32 +40,6 @@ public record DefinitionDescription(
    */
   public record Pause(Instant since, Optional<String> author, Optional<String> reason) {}
 
-  /** A definition that is not paused. */
-  public DefinitionDescription(
-      String kind,
-      String name,
-      List<GenerationDescription> generations,
-      List<Endpoint> reads,
-      List<Endpoint> writes,
-      Optional<String> table) {
-    this(kind, name, generations, reads, writes, table, Optional.empty());
-  }
-
-  /** A definition without a table. */
-  public DefinitionDescription(
-      String kind,
-      String name,
-      List<GenerationDescription> generations,
-      List<Endpoint> reads,
-      List<Endpoint> writes) {
-    this(kind, name, generations, reads, writes, Optional.empty());
-  }
-
-  /** A definition without endpoints. */
-  public DefinitionDescription(String kind, String name, List<GenerationDescription> generations) {
-    this(kind, name, generations, List.of(), List.of());
-  }
-
   /**
    * Something that a definition reads or writes.
    *

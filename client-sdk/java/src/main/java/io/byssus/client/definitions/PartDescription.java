@@ -36,57 +36,6 @@ public record PartDescription(
     String role,
     String state,
     String reason) {
-  /** A part without a role, a state and a reason. */
-  public PartDescription(
-      String nodeId,
-      String part,
-      boolean running,
-      String error,
-      long records,
-      long lagRecords,
-      String progress,
-      List<String> warnings,
-      boolean refused,
-      OptionalDouble recordsPerSecond) {
-    this(
-        nodeId,
-        part,
-        running,
-        error,
-        records,
-        lagRecords,
-        progress,
-        warnings,
-        refused,
-        recordsPerSecond,
-        "",
-        "",
-        "");
-  }
-
-  /** A part without a rate. */
-  public PartDescription(
-      String nodeId,
-      String part,
-      boolean running,
-      String error,
-      long records,
-      long lagRecords,
-      String progress,
-      List<String> warnings,
-      boolean refused) {
-    this(
-        nodeId,
-        part,
-        running,
-        error,
-        records,
-        lagRecords,
-        progress,
-        warnings,
-        refused,
-        OptionalDouble.empty());
-  }
 
   /** Copies the list. */
   public PartDescription {

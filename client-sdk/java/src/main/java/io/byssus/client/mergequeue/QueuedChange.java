@@ -37,24 +37,6 @@ public record QueuedChange(
     checks = List.copyOf(checks);
   }
 
-  /** A change without the states of its checks. */
-  public QueuedChange(
-      long number,
-      String commit,
-      String title,
-      String author,
-      long needs,
-      int priority,
-      String source,
-      Instant enqueued,
-      ChangeState state,
-      String reason,
-      String landedAs) {
-    this(
-        number, commit, title, author, needs, priority, source, enqueued, state, reason, landedAs,
-        List.of());
-  }
-
   /**
    * One check of the change.
    *

@@ -25,9 +25,4 @@ public record SourceFreshness(
     Optional<Instant> commitsAsOf,
     Optional<Duration> staleness,
     String heldBy,
-    boolean transactional) {
-  /** Creates one without the time of the database's commits. */
-  public SourceFreshness(String source, Optional<Instant> asOf, long recordsBehind) {
-    this(source, asOf, recordsBehind, Optional.empty(), Optional.empty(), "", false);
-  }
-}
+    boolean transactional) {}

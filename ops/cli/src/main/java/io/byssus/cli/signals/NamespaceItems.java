@@ -34,7 +34,7 @@ record NamespaceItems(Namespace items) implements ItemStore {
 
   @Override
   public Optional<String> anyKey() {
-    try (ScanAllCursor cursor = items.scanAll(new ScanAll(1))) {
+    try (ScanAllCursor cursor = items.scanAll(ScanAll.defaults().withParallelism(1))) {
       return cursor.hasNext()
           ? Optional.of(RowKey.firstColumn(cursor.next().key().partitionKeyUtf8()))
           : Optional.empty();

@@ -24,7 +24,15 @@ class BackupFactsTest {
     Instant started = Instant.parse("2026-11-22T12:00:00.5Z");
     var last =
         new BackupDescription(
-            7, "", started, Optional.of(started), Optional.of(started), true, 5L << 30, 0);
+            7,
+            "",
+            started,
+            Optional.of(started),
+            Optional.of(started),
+            true,
+            5L << 30,
+            0,
+            Optional.empty());
     assertEquals(
         List.of(
             "last backup: number 7, started 2026-11-22T12:00:00Z, 5.0 GiB (store s3://b/p)",

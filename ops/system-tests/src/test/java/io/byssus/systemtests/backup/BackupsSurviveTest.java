@@ -223,7 +223,7 @@ final class BackupsSurviveTest {
   }
 
   private void restoreCluster(String url, AtomicBoolean copying) {
-    RestoreSettings settings = new RestoreSettings(url, "", 0, 3, 1, false);
+    RestoreSettings settings = new RestoreSettings(url, "", 0, 3, 1, false, 0);
     ClusterOperator.await("the cluster is restored")
         .atMost(ClusterOperator.TIMEOUT.multipliedBy(2))
         .ignoreExceptionsMatching(

@@ -115,7 +115,7 @@ final class ThrottledRestoreTest {
             FakeS3.reject(exchange, 503, "SlowDown");
           }
         });
-    var settings = new RestoreSettings(FakeS3.URL, "restored", 0, 1, 1, false);
+    var settings = new RestoreSettings(FakeS3.URL, "restored", 0, 1, 1, false, 0);
     var backups = client.backups().withDeadline(ClusterOperator.TIMEOUT);
     var restore = Background.supply(() -> backups.restoreCluster(settings, step -> {}));
 

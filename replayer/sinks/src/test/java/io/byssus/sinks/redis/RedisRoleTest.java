@@ -53,6 +53,11 @@ class RedisRoleTest {
         Map.of(),
         List.of(),
         frozen,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 

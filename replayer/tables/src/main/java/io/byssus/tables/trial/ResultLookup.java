@@ -47,7 +47,7 @@ final class ResultLookup implements RowLookup {
                 ByteString.copyFrom(record.value()));
     try {
       if (query.columns().isEmpty()) {
-        try (var records = namespace.scanAll(new ScanAll(1))) {
+        try (var records = namespace.scanAll(ScanAll.defaults().withParallelism(1))) {
           pass(records, query.limit(), found);
         }
       } else if (query.columns().equals(List.of(PARTITION_KEY))) {
