@@ -258,7 +258,10 @@ final class TableEvents {
       status.leftOut(table, obstacle.get());
       interrupt(table, position, records);
     } else {
-      holds.columns().released(table);
+      // A table that returns is withheld again only when its columns are reported.
+      if (withheld.guard().doubtful(table).isEmpty()) {
+        holds.columns().released(table);
+      }
       copies.suspect(table, lacking, reason, false, position, records);
     }
   }

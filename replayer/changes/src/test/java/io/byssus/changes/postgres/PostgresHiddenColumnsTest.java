@@ -42,6 +42,7 @@ class PostgresHiddenColumnsTest {
       try (var mirrors = new Mirrors(spec)) {
         awaitUser(mirrors, "Ada");
         shadowTablesAreSkipped(server, mirrors);
+        aWithheldTableThatReturnsKeepsItsRows(server, mirrors);
         renamesAreFollowed(server, mirrors);
         assertEquals(
             List.of(),
@@ -79,6 +80,22 @@ class PostgresHiddenColumnsTest {
         "DROP TABLE part, users_2025");
     awaitUser(mirrors, "Bea");
     mirrors.untilEquals(List.of(), mirrors::failing);
+  }
+
+  private static void aWithheldTableThatReturnsKeepsItsRows(PostgresProcess server, Mirrors mirrors)
+      throws Exception {
+    List<String> rows = mirrors.rows(USERS);
+    server.execute("ALTER TABLE users RENAME hash TO parked");
+    mirrors.untilEquals(List.of(USERS), mirrors::failing);
+    server.execute("ALTER TABLE users RENAME TO away");
+    mirrors.untilEquals(true, () -> mirrors.failing().contains("public.away"));
+    server.execute("ALTER TABLE away RENAME TO users");
+    mirrors.untilEquals(List.of(USERS), mirrors::failing);
+
+    assertEquals(rows, mirrors.kept(USERS));
+
+    server.execute("ALTER TABLE users RENAME parked TO hash");
+    mirrors.untilEquals(rows, () -> mirrors.rows(USERS));
   }
 
   private static void renamesAreFollowed(PostgresProcess server, Mirrors mirrors) throws Exception {
