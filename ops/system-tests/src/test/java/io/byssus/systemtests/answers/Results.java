@@ -1,13 +1,16 @@
 package io.byssus.systemtests.answers;
 
+import static io.byssus.model.ResultConditions.MAX_USUAL_AGE_MILLIS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.GrpcErrors;
+import io.byssus.model.ResultConditions;
 import io.byssus.proto.changes.v1.AwaitCommitRequest;
 import io.byssus.proto.changes.v1.AwaitCommitResponse;
 import io.byssus.proto.changes.v1.ChangeServiceGrpc;
@@ -147,11 +150,19 @@ final class Results {
     return response;
   }
 
-  /** Every condition in a response, at any depth. */
+  /**
+   * Every condition in a response, at any depth, and the delay that INCOMPLETE leaves to the age.
+   */
   private static Stream<ResultCondition> conditions(Object value) {
     return switch (value) {
       case ResultCondition condition -> Stream.of(condition);
-      case Message message -> message.getAllFields().values().stream().flatMap(Results::conditions);
+      case Message message -> {
+        FieldDescriptor age = message.getDescriptorForType().findFieldByName("result_age_ms");
+        boolean old = age != null && (long) message.getField(age) > MAX_USUAL_AGE_MILLIS;
+        yield Stream.concat(
+            message.getAllFields().values().stream().flatMap(Results::conditions),
+            old ? Stream.of(ResultConditions.UNEXPLAINED) : Stream.empty());
+      }
       case List<?> list -> list.stream().flatMap(Results::conditions);
       default -> Stream.empty();
     };
