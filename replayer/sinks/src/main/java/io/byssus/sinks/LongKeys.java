@@ -1,13 +1,12 @@
 package io.byssus.sinks;
 
-import java.util.regex.Pattern;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.hash.Hashing;
 import io.byssus.model.ErrorValue;
 import io.byssus.tables.RowKey;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /**
  * A row whose key is too long for a mirror or a view is kept under a <em>stand-in</em>: a short key

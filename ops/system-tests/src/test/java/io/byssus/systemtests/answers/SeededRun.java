@@ -197,7 +197,8 @@ final class SeededRun {
         confirmed.add(reader);
       } else if (!migrations.has(Action.ADD_COLUMN)
           || !shop.history(reader).isPresentWithout(Migrations.ADDED, read)) {
-        // A wait covers a new column of whole rows only briefly, and under load its mark can be late.
+        // A wait covers a new column of whole rows only briefly, and under load its mark can be
+        // late.
         report(Fault.OUTDATED_AFTER_WAIT, reader, difference.get());
       }
     }

@@ -1,6 +1,5 @@
 package io.byssus.signals.run;
 
-import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.proto.definitions.v1.PartStatus;
@@ -14,7 +13,6 @@ import io.byssus.signals.spec.SpecTypes;
 import io.byssus.signals.spec.TypeWarnings;
 import io.byssus.tables.SourceDatabases;
 import io.byssus.tables.TableInput;
-import io.byssus.tables.TableKind.Trait;
 import io.byssus.tables.types.FieldUses;
 import io.byssus.tables.types.StoredTypes;
 import io.byssus.tables.types.TableType;

@@ -1,7 +1,5 @@
 package io.byssus.sinks.webhook;
 
-import io.byssus.tables.types.FieldUses;
-
 import io.byssus.clustermap.health.PartStates;
 import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.NextWork;
@@ -31,6 +29,7 @@ import io.byssus.tables.TableInput;
 import io.byssus.tables.TopicClock.Stage;
 import io.byssus.tables.flow.FlowContext;
 import io.byssus.tables.flow.GenerationFlow;
+import io.byssus.tables.types.FieldUses;
 import io.byssus.tables.types.ReleasedValues;
 import io.byssus.tables.types.TypeAgreement;
 import java.time.Clock;

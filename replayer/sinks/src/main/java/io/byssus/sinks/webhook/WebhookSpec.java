@@ -1,7 +1,5 @@
 package io.byssus.sinks.webhook;
 
-import io.byssus.expressions.FieldPaths;
-
 import com.google.common.net.InetAddresses;
 import io.byssus.definitions.ConnectionSettings;
 import io.byssus.definitions.Endpoints;
@@ -11,6 +9,7 @@ import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.expressions.CelExpression;
 import io.byssus.expressions.ExpressionTree;
+import io.byssus.expressions.FieldPaths;
 import io.byssus.proto.definitions.v1.Endpoint;
 import io.byssus.runtime.config.Section;
 import io.byssus.runtime.config.SettingTree;
