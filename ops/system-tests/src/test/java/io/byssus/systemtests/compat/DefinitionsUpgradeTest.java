@@ -293,12 +293,12 @@ final class DefinitionsUpgradeTest {
     assertEquals(List.of("one", "two", "three"), workload.copiedLines());
   }
 
-  private static Set<String> releasedKinds(String release) throws Exception {
-    // Release 5 has no recorded list. The workload lacks its one new kind, KafkaSource.
-    return PublicApi.recorded(release.equals("e542dc98") ? "67ff5257" : release).subjects().stream()
-        .filter(subject -> subject.matches(SettingFacts.DEFINITION + "\\w+"))
-        .map(subject -> subject.substring(SettingFacts.DEFINITION.length()))
-        .collect(Collectors.toSet());
+  /** The workload lacks the one new kind of release 5, KafkaSource. */
+  private static Set<String> releasedKinds(String release) {
+    String kinds =
+        "ChangeSource Connector MergeQueue Segment Session Signal Sink Verification View";
+    boolean early = Set.of("262c6f7", "7d6f1294").contains(release);
+    return Set.of((early ? kinds : kinds + " Aggregate").split(" "));
   }
 
   private static String openSession(String user, int events) {
