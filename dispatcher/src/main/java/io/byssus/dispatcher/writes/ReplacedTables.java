@@ -11,8 +11,8 @@ import java.util.function.Supplier;
 
 /**
  * Refuses writes to a table that was replaced, but still has its name in this dispatcher's map.
- * Nobody could read them. Servers report such tables, so this works without the control plane.
- * Thread-safe.
+ * Clients would never see those writes. Servers report such tables, so this works without the
+ * control plane. Thread-safe.
  */
 public final class ReplacedTables {
   private final Supplier<ClusterImage> map;

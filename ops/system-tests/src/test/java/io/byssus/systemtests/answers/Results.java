@@ -151,7 +151,8 @@ final class Results {
   }
 
   /**
-   * Every condition in a response, at any depth, and the delay that INCOMPLETE leaves to the age.
+   * Every condition in a response, at any depth. A high age counts as BEHIND, which INCOMPLETE
+   * hides.
    */
   private static Stream<ResultCondition> conditions(Object value) {
     return switch (value) {
