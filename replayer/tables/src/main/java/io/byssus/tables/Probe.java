@@ -66,9 +66,13 @@ public record Probe(String id, List<Table> tables, boolean passive) {
     return new ProducerRecord<>(source.probes(), 0, null, CaptureJson.write(this));
   }
 
-  /** The final response. */
-  public Response complete(List<String> positions) {
-    return new Response(id, "", positions, Code.CODE_UNSPECIFIED);
+  /**
+   * The final response.
+   *
+   * @param newColumn whether whole rows can still lack a new column
+   */
+  public Response complete(List<String> positions, boolean newColumn) {
+    return new Response(id, "", positions, newColumn ? Code.NEW_COLUMN : Code.CODE_UNSPECIFIED);
   }
 
   /** An interim response of a source that continues without an operator. */

@@ -81,10 +81,10 @@ public final class ProbeSender implements AutoCloseable {
     open.put(source, new Open(new Probe(UUID.randomUUID().toString(), all, passive)));
   }
 
-  /** Returns the {@link Probe.Response#positions} of the probes that have become complete. */
-  public Map<ChangeTopics, List<String>> poll(Duration timeout) {
+  /** Returns the responses to the probes that have become complete. */
+  public Map<ChangeTopics, Probe.Response> poll(Duration timeout) {
     open.forEach(this::sendIfDue);
-    Map<ChangeTopics, List<String>> complete = new HashMap<>();
+    Map<ChangeTopics, Probe.Response> complete = new HashMap<>();
     for (Probe.Response response : Probe.decode(responses.poll(timeout), Probe.Response.class)) {
       open.forEach(
           (source, one) -> {
@@ -92,7 +92,7 @@ public final class ProbeSender implements AutoCloseable {
               one.heldBy = response.heldBy();
               one.hold = response.hold();
               if (one.heldBy.isEmpty()) {
-                complete.put(source, response.positions());
+                complete.put(source, response);
               }
             }
           });

@@ -23,7 +23,7 @@ final class ProbeTest {
   @Test
   void aResponseOfRelease5HasNoCode() {
     assertEquals(
-        new Probe("p", List.of(), false).complete(List.of("0/1")),
+        new Probe("p", List.of(), false).complete(List.of("0/1"), false),
         decode("{\"id\":\"p\",\"heldBy\":\"\",\"positions\":[\"0/1\"]}"));
     assertThrows(UncheckedIOException.class, () -> decode("{\"id\":\"p\"}"));
   }

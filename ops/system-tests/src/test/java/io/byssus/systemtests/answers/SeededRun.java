@@ -195,10 +195,7 @@ final class SeededRun {
       if (difference.isEmpty()) {
         shop.history(reader).confirmPresent();
         confirmed.add(reader);
-      } else if (!migrations.has(Action.ADD_COLUMN)
-          || !shop.history(reader).isPresentWithout(Migrations.ADDED, read)) {
-        // A wait covers a new column of whole rows only briefly, and under load its mark can be
-        // late.
+      } else {
         report(Fault.OUTDATED_AFTER_WAIT, reader, difference.get());
       }
     }

@@ -69,17 +69,6 @@ final class SqlHistory {
         .map(id -> describe(id, read));
   }
 
-  /** Whether each value equals SQL at the last commit, if a column is ignored in both. */
-  boolean isPresentWithout(String column, Read read) {
-    return read.values().keySet().stream()
-        .allMatch(
-            id ->
-                Values.matches(
-                    Values.without(column, present().getOrDefault(id, Values.ABSENT)),
-                    Values.without(column, read.values().get(id)),
-                    read.isMarked()));
-  }
-
   /** Records that the reader has confirmed the last commit. */
   void confirmPresent() {
     reader.ids().forEach(id -> floors.put(id, commits.size() - 1));

@@ -22,6 +22,7 @@ import io.byssus.client.Namespace;
 import io.byssus.client.NamespaceNotFoundException;
 import io.byssus.client.ReadOptions;
 import io.byssus.client.RefusedException;
+import io.byssus.client.ResultCondition;
 import io.byssus.client.ResultReport;
 import io.byssus.client.ScanAll;
 import io.byssus.client.admin.NamespaceSettings;
@@ -251,7 +252,13 @@ final class HeldReadsTest implements Receiver.Listener {
     database.execute("INSERT INTO wide.items SELECT seq FROM wide.seq_2_to_200");
     conditions.awaitCommits("slow-items");
     database.execute("ALTER TABLE wide.items ADD size INT DEFAULT 3");
-    conditions.await("slow-items", NEW_COLUMN);
+    ResultReport first = new ResultReport();
+    client.readAfter(
+        "slow-items",
+        After.now().withTimeout(Duration.ofMinutes(1)),
+        options ->
+            client.namespace("slow-items").get(Key.of("200"), options.withResultReport(first)));
+    assertEquals(Optional.of(NEW_COLUMN), first.condition().map(ResultCondition::code));
     conditions.await("wide-items", NEW_COLUMN);
     database.execute("INSERT INTO wide.items VALUES (300, 4)");
     conditions.awaitCommits("slow-items");

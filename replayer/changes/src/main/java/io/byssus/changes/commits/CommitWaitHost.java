@@ -1,13 +1,17 @@
 package io.byssus.changes.commits;
 
+import com.google.protobuf.ByteString;
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.clustermap.Threads;
 import io.byssus.definitions.family.DispatcherContext;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
+import io.byssus.model.ResultConditions;
 import io.byssus.proto.changes.v1.AwaitCommitRequest;
 import io.byssus.proto.changes.v1.AwaitCommitResponse;
 import io.byssus.proto.internal.v1.NamespaceEntry;
+import io.byssus.proto.kv.v1.GetRequest;
+import io.byssus.proto.kv.v1.Key;
 import io.byssus.runtime.access.Caller;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
@@ -157,7 +161,8 @@ public final class CommitWaitHost implements AutoCloseable {
                     WaitPlan.of(namespace, target.sources, context, flows),
                     flows,
                     producer,
-                    () -> new StopCheck(context.controlPlane(), threads, false)));
+                    () -> new StopCheck(context.controlPlane(), threads, false),
+                    () -> isMarked(namespace)));
     threads.execute(
         () -> {
           do {
@@ -165,6 +170,16 @@ public final class CommitWaitHost implements AutoCloseable {
           } while (!removeIfIdle(target, loop));
         });
     return loop;
+  }
+
+  private boolean isMarked(NamespaceEntry namespace) {
+    GetRequest any =
+        GetRequest.newBuilder()
+            .setNamespace(namespace.getRules().getName())
+            .setKey(Key.newBuilder().setPartitionKey(ByteString.copyFromUtf8("0")))
+            .build();
+    return ResultConditions.isSet(
+        context.reads().get(any).join().getContext().getResultCondition());
   }
 
   private synchronized boolean removeIfIdle(Target target, WaitLoop loop) {

@@ -1,8 +1,11 @@
 package io.byssus.changes.commits;
 
+import com.google.common.collect.Maps;
 import io.byssus.definitions.DefinitionName;
+import io.byssus.proto.kv.v1.ResultCondition.Code;
 import io.byssus.runtime.Await;
 import io.byssus.runtime.PollInterval;
+import io.byssus.tables.Probe.Response;
 import io.byssus.tables.ProbeSender;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.flow.FlowBarrier;
@@ -17,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.producer.Producer;
@@ -31,13 +35,20 @@ final class WaitRounds implements AutoCloseable {
   private final FlowBarrier barrier;
   private final ProbeSender probes;
   private final Supplier<StopCheck> stops;
+  private final BooleanSupplier marked;
 
-  /** Shares the context's topics and {@code producer} with other instances. */
+  /**
+   * Shares the context's topics and {@code producer} with other instances.
+   *
+   * @param marked returns whether a read of the namespace has a condition
+   */
   WaitRounds(
       TableFlow flow,
       FlowContext context,
       Producer<byte[], byte[]> producer,
-      Supplier<StopCheck> stops) {
+      Supplier<StopCheck> stops,
+      BooleanSupplier marked) {
+    this.marked = marked;
     this.stops = stops;
     this.flow = flow;
     barrier = new FlowBarrier(context, Clock.systemUTC(), flow.stages());
@@ -50,7 +61,8 @@ final class WaitRounds implements AutoCloseable {
   }
 
   /**
-   * Waits until the namespace includes everything that was committed before this call.
+   * Waits until the namespace includes everything that was committed before this call. Rows can
+   * still lack a new column, but only if reads report that.
    *
    * @param continues receives the current obstacle, and returns whether a caller is still waiting
    * @return the positions that are included, by source; empty if no caller is waiting, after which
@@ -59,20 +71,29 @@ final class WaitRounds implements AutoCloseable {
    */
   Optional<Map<String, List<String>>> run(Predicate<Obstacle> continues)
       throws InterruptedException {
-    Optional<Map<String, List<String>>> captured = probe(continues);
-    return captured.isPresent() && follow(continues) ? captured : Optional.empty();
+    while (true) {
+      Optional<Map<String, Response>> captured = probe(continues);
+      if (captured.isEmpty() || !follow(continues)) {
+        return Optional.empty();
+      }
+      if (captured.get().values().stream().noneMatch(one -> one.hold() == Code.NEW_COLUMN)
+          || marked.getAsBoolean()) {
+        return Optional.of(Map.copyOf(Maps.transformValues(captured.get(), Response::positions)));
+      }
+      Await.pause(MAX_PAUSE);
+    }
   }
 
   /**
    * Two paths can read different generations of one source. These are probed in turn, so that all
    * include the position of the first.
    */
-  private Optional<Map<String, List<String>>> probe(Predicate<Obstacle> continues) {
+  private Optional<Map<String, Response>> probe(Predicate<Obstacle> continues) {
     StopCheck stop = stops.get();
     Map<String, Root> first = new HashMap<>();
     flow.roots().forEach(root -> first.putIfAbsent(root.topics().source(), root));
     first.values().forEach(this::start);
-    Map<String, List<String>> positions = new HashMap<>();
+    Map<String, Response> responses = new HashMap<>();
     for (Root root : flow.roots()) {
       if (!first.containsValue(root)) {
         start(root);
@@ -84,10 +105,10 @@ final class WaitRounds implements AutoCloseable {
         if (!continues.test(Obstacle.of(root.generation().definition(), reason))) {
           return Optional.empty();
         }
-        probes.poll(MAX_PAUSE).forEach((from, ends) -> positions.putIfAbsent(from.source(), ends));
+        probes.poll(MAX_PAUSE).forEach((from, one) -> responses.putIfAbsent(from.source(), one));
       }
     }
-    return Optional.of(positions);
+    return Optional.of(responses);
   }
 
   private void start(Root root) {

@@ -114,7 +114,8 @@ final class ProbeResponder {
       Optional<Response> obstacle = advance(checkCascades(one));
       if (obstacle.isEmpty()) {
         pending.remove(one.probe.id());
-        responses.add(one.probe.complete(one.end.positions()));
+        boolean partial = one.probe.tables().stream().anyMatch(this::lacksNewColumn);
+        responses.add(one.probe.complete(one.end.positions(), partial));
       } else if (one.reportDue) {
         one.reportDue = false;
         responses.add(obstacle.get());
@@ -145,7 +146,7 @@ final class ProbeResponder {
       for (Probe probe : added) {
         end.ifPresentOrElse(
             found -> pending.put(probe.id(), checkCascades(new Pending(probe, found, now))),
-            () -> responses.add(probe.complete(List.of())));
+            () -> responses.add(probe.complete(List.of(), false)));
       }
       return end;
     } catch (DatabaseException e) {
@@ -268,9 +269,12 @@ final class ProbeResponder {
             table.name(), found, (old, _) -> old.names.equals(found.names) ? old : found);
     return stale.holds(table.use())
         || (!passive
-            && table.use().wholeRows()
-            && !found.names.isEmpty()
+            && lacksNewColumn(table)
             && found.sinceNanos - known.sinceNanos < NEW_COLUMN_NANOS);
+  }
+
+  private boolean lacksNewColumn(Probe.Table table) {
+    return table.use().wholeRows() && !due.stale(table.name()).added().isEmpty();
   }
 
   private static Optional<Response> snapshotOf(

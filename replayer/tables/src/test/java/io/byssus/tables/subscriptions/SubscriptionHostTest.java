@@ -287,7 +287,7 @@ final class SubscriptionHostTest {
       probes.seekToBeginning(probes.assignment());
       Probe probe = Probe.decode(probes.poll(Duration.ofSeconds(30)), Probe.class).get(0);
       write(rows.get(0), "ada", 0);
-      send(all.get(0).positions(), null, CaptureJson.write(probe.complete(List.of())), 0);
+      send(all.get(0).positions(), null, CaptureJson.write(probe.complete(List.of(), false)), 0);
     }
     assertEquals(List.of("1 ada", "2 bob"), subscriber.take(2));
     assertEquals(List.of(), subscriber.warnings);
