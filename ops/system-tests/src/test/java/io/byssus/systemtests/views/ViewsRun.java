@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.google.common.collect.Multiset;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.ByssusClientException;
 import io.byssus.client.Consistency;
@@ -31,7 +32,6 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -44,9 +44,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.awaitility.Awaitility;
 
@@ -180,42 +177,26 @@ final class ViewsRun {
         cluster.processes().nodes(NodeRole.SERVER).stream()
             .map(cluster.processes()::process)
             .toList();
-    try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.kafka()))) {
+    try (var log = new LogGrowth(cluster)) {
       // After the kills, groups may still wait for members that have died.
       await(
           "documents are written",
-          () -> loggedDuring(admin, Duration.ofSeconds(1)) > size.perSecond);
-      long flowing = loggedDuring(admin, HOLD);
+          () -> log.writesDuring(Duration.ofSeconds(1)).size() > size.perSecond);
+      Multiset<String> flowing = log.writesDuring(HOLD);
       for (ChildProcess server : servers) {
         server.suspend();
       }
-      long draining = loggedDuring(admin, HOLD);
-      long held = loggedDuring(admin, HOLD);
+      Multiset<String> draining = log.writesDuring(HOLD);
+      Multiset<String> held = log.writesDuring(HOLD);
       for (ChildProcess server : servers) {
         server.resume();
       }
       String seen =
-          "log records in %s: %d, then with servers held %d and %d"
+          "writes in %s: %s, then with servers held %s and %s"
               .formatted(HOLD, flowing, draining, held);
       System.out.println(seen);
-      assertTrue(held < flowing / 4, seen);
+      assertTrue(held.size() < flowing.size() / 4, seen);
     }
-  }
-
-  private long loggedDuring(Admin admin, Duration length) throws Exception {
-    long before = logged(admin);
-    TimeUnit.NANOSECONDS.sleep(length.toNanos());
-    return logged(admin) - before;
-  }
-
-  private long logged(Admin admin) throws Exception {
-    Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
-    for (int shard = 0; shard < cluster.shards(); shard++) {
-      ends.put(new TopicPartition(TestCluster.WAL_TOPIC, shard), OffsetSpec.latest());
-    }
-    return admin.listOffsets(ends).all().get().values().stream()
-        .mapToLong(end -> end.offset())
-        .sum();
   }
 
   /**
