@@ -105,8 +105,9 @@ final class ViewsRun {
       Future<Long> reads = threads.submit(() -> watch(client));
       database.truncateProducts();
       kill(1, database, writer);
+      Runnable checkHold = () -> {};
       if (size.kills.size() > 2) {
-        holdServers();
+        checkHold = holdServers();
         await(
             "a verification begins beside a rebuild",
             () -> {
@@ -131,6 +132,7 @@ final class ViewsRun {
       requireNothingLost(documents(client, "accounts"));
       ViewOperations.requireNoDifferenceFound(client);
       ViewOperations.check(cluster, client, database);
+      checkHold.run();
       return new Report(changes, documents, reads.get());
     } finally {
       enough.set(true);
@@ -171,8 +173,10 @@ final class ViewsRun {
 
   /**
    * No replica applies the log for a while: reads time out, and tasks must stop adding to the log.
+   *
+   * @return the check of that, which follows the checks of the results
    */
-  private void holdServers() throws Exception {
+  private Runnable holdServers() throws Exception {
     List<ChildProcess> servers =
         cluster.processes().nodes(NodeRole.SERVER).stream()
             .map(cluster.processes()::process)
@@ -195,7 +199,7 @@ final class ViewsRun {
           "writes in %s: %s, then with servers held %s and %s"
               .formatted(HOLD, flowing, draining, held);
       System.out.println(seen);
-      assertTrue(held.size() < flowing.size() / 4, seen);
+      return () -> assertTrue(held.size() < flowing.size() / 4, seen);
     }
   }
 
