@@ -7,6 +7,7 @@ import io.byssus.changes.database.DatabaseCheck;
 import io.byssus.clustermap.health.DefinitionHealth;
 import io.byssus.clustermap.health.PartStates;
 import io.byssus.clustermap.health.SkippedChanges;
+import io.byssus.definitions.family.LocalTasks;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.definitions.v1.PartStatus.Reason;
 import io.byssus.proto.definitions.v1.PartStatus.Role;
@@ -33,7 +34,8 @@ import org.slf4j.LoggerFactory;
  */
 final class CaptureStatus {
   private static final Logger log = LoggerFactory.getLogger(CaptureStatus.class);
-  private static final Map<String, CaptureStatus> HERE = new ConcurrentHashMap<>();
+
+  private static final LocalTasks<CaptureStatus> HERE = new LocalTasks<>();
 
   /** The gaps of the tasks that have ended, which are reported while the connector fails. */
   private static final Map<String, List<SkippedChanges>> LAST_GAPS = new ConcurrentHashMap<>();
@@ -75,16 +77,16 @@ final class CaptureStatus {
 
   private CaptureStatus() {}
 
-  /** The status of a task that starts here, in place of an earlier one's. */
+  /** The status of a task that starts here. */
   static CaptureStatus start(String topics) {
     var status = new CaptureStatus();
-    HERE.put(topics, status);
+    HERE.add(topics, status);
     return status;
   }
 
   /** The status of the task that writes topics which begin so, if it runs here. */
   static Optional<CaptureStatus> of(String topics) {
-    return Optional.ofNullable(HERE.get(topics));
+    return HERE.get(topics);
   }
 
   /** The task has ended. */

@@ -6,6 +6,7 @@ import io.byssus.clustermap.health.SkippedChanges;
 import io.byssus.tables.TableName;
 import java.time.Clock;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class CaptureStatusTest {
@@ -38,5 +39,15 @@ final class CaptureStatusTest {
     assertEquals(
         List.of("101 tables have problems, of which 100 are listed; fix those to see the others"),
         status.parts().get(0).getWarningsList());
+  }
+
+  @Test
+  void aCancelledTaskThatStartsLateDoesNotTakeItsSuccessorsStatus() {
+    CaptureStatus successor = CaptureStatus.start("late.");
+    CaptureStatus.start("late.").end("late.");
+    assertEquals(Optional.of(successor), CaptureStatus.of("late."));
+
+    successor.end("late.");
+    assertEquals(Optional.empty(), CaptureStatus.of("late."));
   }
 }

@@ -6,6 +6,7 @@ import io.byssus.clustermap.Backoff;
 import io.byssus.clustermap.health.PartStates;
 import io.byssus.definitions.CopiedTopic;
 import io.byssus.definitions.family.CopyProgress;
+import io.byssus.definitions.family.LocalTasks;
 import io.byssus.proto.definitions.v1.InputFreshness;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.definitions.v1.PartStatus.Role;
@@ -26,7 +27,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -63,8 +63,8 @@ public final class KafkaSourceTask extends SourceTask {
   /** A login that may only describe a topic is refused by the fetch, which stops all topics. */
   private static final long DENIAL_NANOS = Duration.ofSeconds(10).toNanos();
 
-  /** The tasks of this process, by their position topics. Kafka Connect creates them. */
-  private static final Map<String, KafkaSourceTask> RUNNING = new ConcurrentHashMap<>();
+  /** The tasks of this process, by their position topics. */
+  private static final LocalTasks<KafkaSourceTask> RUNNING = new LocalTasks<>();
 
   private final Map<String, TopicCopy> copies = new TreeMap<>();
   private final List<SourceRecord> output = new ArrayList<>();
@@ -91,7 +91,7 @@ public final class KafkaSourceTask extends SourceTask {
 
   /** The report of a source's task, with the task's generation; empty if it runs elsewhere. */
   static Optional<GenerationReport> report(CopyConfig source) {
-    return Optional.ofNullable(RUNNING.get(source.positionTopic())).map(task -> task.report);
+    return RUNNING.get(source.positionTopic()).map(task -> task.report);
   }
 
   @Override
@@ -107,7 +107,7 @@ public final class KafkaSourceTask extends SourceTask {
         new TopicCopy.Surroundings(
             config, local, context.offsetStorageReader(), output::add, CLOCK);
     config.topics().forEach(topic -> copies.put(topic, new TopicCopy(shared, topic)));
-    RUNNING.put(config.positionTopic(), this);
+    RUNNING.add(config.positionTopic(), this);
   }
 
   @Override
