@@ -1,10 +1,7 @@
 package io.byssus.snapshots;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.byssus.model.Utf8Text;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Locale;
@@ -22,7 +19,6 @@ import software.amazon.awssdk.core.exception.SdkClientException;
  * <p>The SDK's parser is not used because it logs parts of malformed lines, which may be secrets.
  */
 final class CredentialsFile implements AwsCredentialsProvider {
-  private static final int MAX_FILE_BYTES = 1 << 20;
 
   private final Path file;
 
@@ -42,13 +38,11 @@ final class CredentialsFile implements AwsCredentialsProvider {
   }
 
   private String read() {
-    try (InputStream in = Files.newInputStream(file)) {
-      // Some editors write a byte order mark.
-      return new String(in.readNBytes(MAX_FILE_BYTES), UTF_8).replace("\uFEFF", "");
+    try {
+      return Utf8Text.read(file);
     } catch (IOException e) {
       throw SdkClientException.create(
-          "credentials file %s cannot be read (%s)".formatted(file, e.getClass().getSimpleName()),
-          e);
+          "credentials file %s cannot be read (%s)".formatted(file, e), e);
     }
   }
 

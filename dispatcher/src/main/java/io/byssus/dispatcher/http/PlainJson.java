@@ -15,6 +15,7 @@ import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.byssus.model.ByssusException;
+import io.byssus.model.Utf8Text;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -116,7 +117,7 @@ final class PlainJson {
     if (!body.isValidUtf8()) {
       throw ByssusException.invalid("body", "must be JSON in UTF-8");
     }
-    String text = body.toStringUtf8().replaceFirst("^\uFEFF", "").strip();
+    String text = Utf8Text.withoutMark(body.toStringUtf8()).strip();
     if (text.startsWith("[")) {
       return items(text);
     }

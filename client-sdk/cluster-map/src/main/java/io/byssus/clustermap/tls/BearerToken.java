@@ -60,12 +60,12 @@ public final class BearerToken extends CallCredentials implements AutoCloseable 
   }
 
   /**
-   * Removes a byte order mark and surrounding white space from a token.
+   * Removes surrounding white space from a token.
    *
    * @throws ByssusException UNAUTHENTICATED if the rest is empty or cannot be sent in a header
    */
   public static String stripped(String text) {
-    String token = text == null ? "" : text.replace("\uFEFF", "").strip();
+    String token = text == null ? "" : text.strip();
     if (token.isEmpty()) {
       throw failure("the token is empty");
     }

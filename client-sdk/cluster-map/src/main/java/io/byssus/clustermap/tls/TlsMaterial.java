@@ -1,7 +1,9 @@
 package io.byssus.clustermap.tls;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.byssus.model.Utf8Text;
 import io.grpc.util.CertificateUtils;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -15,7 +17,6 @@ import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.TrustManagerFactory;
@@ -149,9 +150,7 @@ public final class TlsMaterial {
 
   private static byte[] bytes(Path file) throws IOException {
     try {
-      byte[] bytes = Files.readAllBytes(file);
-      boolean byteOrderMark = bytes.length >= 3 && bytes[0] == (byte) 0xEF;
-      return byteOrderMark ? Arrays.copyOfRange(bytes, 3, bytes.length) : bytes;
+      return Utf8Text.read(file).getBytes(UTF_8);
     } catch (NoSuchFileException e) {
       throw new IOException(file + " does not exist; 'byssus certs' creates such files", e);
     } catch (AccessDeniedException e) {

@@ -2,10 +2,8 @@ package io.byssus.clustermap.tls;
 
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
+import io.byssus.model.Utf8Text;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -14,7 +12,6 @@ import java.util.function.Supplier;
 
 /** Reads a token from a file each time, so that the file can be replaced. Thread-safe. */
 public final class TokenFile implements Supplier<String> {
-  private static final int MAX_BYTES = 64 * 1024;
 
   private final Path file;
   private String fromPipe;
@@ -34,17 +31,8 @@ public final class TokenFile implements Supplier<String> {
     if (fromPipe != null) {
       return fromPipe;
     }
-    try (InputStream in = Files.newInputStream(file)) {
-      byte[] bytes = in.readNBytes(MAX_BYTES + 1);
-      if (bytes.length > MAX_BYTES) {
-        throw new IOException("it is larger than " + MAX_BYTES + " bytes");
-      }
-      // Windows PowerShell redirects output in UTF-16.
-      Charset charset =
-          bytes.length > 0 && bytes[0] == (byte) 0xFF
-              ? StandardCharsets.UTF_16
-              : StandardCharsets.UTF_8;
-      String token = BearerToken.stripped(new String(bytes, charset));
+    try {
+      String token = BearerToken.stripped(Utf8Text.read(file));
       // A pipe, such as that of a shell's <(command), can be read only once.
       fromPipe = Files.isRegularFile(file) ? null : token;
       return token;

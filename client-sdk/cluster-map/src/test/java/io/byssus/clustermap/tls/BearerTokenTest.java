@@ -54,7 +54,7 @@ final class BearerTokenTest {
     CompletableFuture<String> second = token.header();
     assertFalse(first.isDone());
 
-    results.add(() -> "\uFEFF one\r\n");
+    results.add(() -> " one\r\n");
 
     assertEquals("Bearer one", first.join());
     assertEquals("Bearer one", second.join());

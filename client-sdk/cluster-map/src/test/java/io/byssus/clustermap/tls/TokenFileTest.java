@@ -17,13 +17,16 @@ final class TokenFileTest {
   @TempDir Path directory;
 
   @Test
-  void theFileIsReadEachTimeInUtf8OrUtf16() throws IOException {
+  void theFileIsReadEachTimeAndMustBeUtf8() throws IOException {
     Path file = Files.writeString(directory.resolve("token"), "\uFEFFone\r\n");
     TokenFile token = new TokenFile(file);
     assertEquals("one", token.get());
 
-    Files.writeString(file, "\uFEFFtwo\r\n", StandardCharsets.UTF_16LE);
+    Files.writeString(file, "two");
     assertEquals("two", token.get());
+
+    Files.writeString(file, "\uFEFFtwo\r\n", StandardCharsets.UTF_16LE);
+    assertTrue(problem(file).endsWith("save it as UTF-8"));
   }
 
   @Test
@@ -31,7 +34,7 @@ final class TokenFileTest {
     Path file = directory.resolve("token");
     assertEquals("cannot use the token file " + file + ": it does not exist", problem(file));
     assertFalse(problem(Files.writeString(file, "token: hunter2")).contains("hunter2"));
-    assertTrue(problem(Files.writeString(file, "x".repeat(70_000))).contains("larger than"));
+    assertTrue(problem(Files.writeString(file, "x".repeat(17 << 20))).contains("larger than"));
 
     String token = "byssus_0123456789abcdef_" + "7".repeat(64);
     assertFalse(problem(directory.resolve(token)).contains("7777777777777777"));

@@ -1,11 +1,9 @@
 package io.byssus.runtime.access;
 
 import io.byssus.clustermap.tls.CertificateName;
+import io.byssus.model.Utf8Text;
 import java.io.IOException;
 import java.math.BigInteger;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
@@ -36,10 +34,7 @@ record DeniedList(Set<String> principals, Set<BigInteger> serials, List<Integer>
 
   static DeniedList read(Path directory) throws IOException {
     try {
-      byte[] bytes = Files.readAllBytes(directory.resolve(FILE));
-      boolean utf16 = bytes.length > 1 && (bytes[0] == (byte) 0xFF || bytes[0] == (byte) 0xFE);
-      Charset charset = utf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
-      return parse(new String(bytes, charset).replace("\uFEFF", ""));
+      return parse(Utf8Text.read(directory.resolve(FILE)));
     } catch (NoSuchFileException e) {
       return EMPTY;
     }

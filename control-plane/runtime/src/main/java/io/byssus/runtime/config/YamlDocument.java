@@ -1,5 +1,6 @@
 package io.byssus.runtime.config;
 
+import io.byssus.model.Utf8Text;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -16,8 +17,6 @@ public record YamlDocument(int line, String text) {
   /** What ends a document wherever it stands, within quoted text too. */
   private static final Pattern MARKER = Pattern.compile("(?:---|\\.\\.\\.)(?=[ \t]|$)");
 
-  private static final char BYTE_ORDER_MARK = '\uFEFF';
-
   /**
    * The documents of a text, without those that hold nothing or only comments. Each can then be
    * read by itself: what is wrong with one hides nothing of the others.
@@ -30,8 +29,7 @@ public record YamlDocument(int line, String text) {
     for (String line : LINE_BREAK.split(text, -1)) {
       number++;
       // Files that were joined have it in the middle, too.
-      String unmarked =
-          !line.isEmpty() && line.charAt(0) == BYTE_ORDER_MARK ? line.substring(1) : line;
+      String unmarked = Utf8Text.withoutMark(line);
       if (MARKER.matcher(unmarked).lookingAt()) {
         add(documents, begin, current);
         current.setLength(0);

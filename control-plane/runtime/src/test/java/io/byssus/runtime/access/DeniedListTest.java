@@ -1,28 +1,34 @@
 package io.byssus.runtime.access;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.math.BigInteger;
-import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class DeniedListTest {
-  @ParameterizedTest
-  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-  void aFileFromAnyEditorIsRead(String charset, @TempDir Path directory) throws IOException {
+  @Test
+  void aFileFromWindowsIsReadOrRefused(@TempDir Path directory) throws IOException {
     String text = "\uFEFFtoken:app  # leaked\r\n\r\n# comment\r\n  oidc:a#b\r\nshop-app\r\n";
-    Files.writeString(directory.resolve("denied"), text, Charset.forName(charset));
+    Files.writeString(directory.resolve("denied"), text);
 
     assertEquals(
         new DeniedList(Set.of("token:app", "oidc:a#b"), Set.of(), List.of(5)),
         DeniedList.read(directory));
+
+    Files.writeString(directory.resolve("denied"), text, StandardCharsets.UTF_16LE);
+    String refusal = assertThrows(IOException.class, () -> DeniedList.read(directory)).getMessage();
+    assertTrue(refusal.endsWith("save it as UTF-8"), refusal);
   }
 
   @ParameterizedTest

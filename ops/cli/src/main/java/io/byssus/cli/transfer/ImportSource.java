@@ -95,7 +95,7 @@ final class ImportSource implements AutoCloseable {
       paramLabel = "NAME",
       description =
           "The encoding of a file without a byte-order mark, as in windows-1252."
-              + " Default: UTF-8 or UTF-16, detected from the file")
+              + " Default: UTF-8")
   private Charset encoding;
 
   @Option(

@@ -103,17 +103,20 @@ class ImportInputTest {
   }
 
   @Test
-  void unicodeIsReadWithAndWithoutAByteOrderMark() throws Exception {
+  void aByteOrderMarkNamesTheEncoding() throws Exception {
     for (String charset : List.of("UTF-8", "UTF-16LE", "UTF-16BE")) {
-      assertEquals(RECORDS, records(TABLE.getBytes(charset)), charset);
       assertEquals(RECORDS, records(("\uFEFF" + TABLE).getBytes(charset)), charset);
     }
+    encoding("UTF-16LE");
+    assertEquals(RECORDS, records(TABLE.getBytes("UTF-16LE")));
     encoding("windows-1252");
     assertEquals(RECORDS, records("\uFEFF" + TABLE), "the mark says it more surely");
   }
 
   @Test
   void anotherEncodingIsNotGuessedButAskedFor() throws Exception {
+    refused("--encoding UTF-16LE", TABLE.getBytes("UTF-16LE"));
+    refused("--encoding UTF-16BE", TABLE.getBytes("UTF-16BE"));
     byte[] windows = TABLE.getBytes("windows-1252");
     refused("line 2: ", windows);
     refused("K[F6]ln", windows);

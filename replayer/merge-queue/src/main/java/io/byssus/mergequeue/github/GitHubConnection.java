@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.byssus.mergequeue.github.GitHubException.Kind;
+import io.byssus.model.Utf8Text;
 import io.byssus.runtime.Await;
 import io.byssus.runtime.net.HttpCalls;
 import java.io.IOException;
@@ -13,7 +14,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -209,7 +209,7 @@ final class GitHubConnection {
   /** Reads the file for every request, because the token of a GitHub App lasts one hour. */
   private String token() throws GitHubException {
     try {
-      String token = Files.readString(tokenFile).replace("\uFEFF", "").strip();
+      String token = Utf8Text.read(tokenFile).strip();
       if (!token.matches("\\p{Graph}+")) {
         throw new GitHubException(
             Kind.TEMPORARY, tokenFile + " must contain one token and nothing else");

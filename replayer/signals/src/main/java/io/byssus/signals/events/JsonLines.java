@@ -1,15 +1,17 @@
 package io.byssus.signals.events;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.function.Predicate.not;
 
 import io.byssus.files.Compression;
+import io.byssus.files.TextBytes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.Reader;
-import java.util.HexFormat;
+import java.nio.charset.Charset;
+import java.util.Optional;
 
 /**
  * An event on each line; blank lines are skipped. The text is UTF-8, or UTF-16 with a byte order
@@ -20,7 +22,7 @@ public final class JsonLines implements HistoryFile {
   private static final int BUFFER_SIZE = 1 << 16;
 
   private final Reader in;
-  private final boolean utf16;
+  private final boolean converts;
   private final char[] buffer = new char[BUFFER_SIZE];
   private int position;
   private int limit;
@@ -35,24 +37,15 @@ public final class JsonLines implements HistoryFile {
   /** As {@link #JsonLines(InputStream)}, for a file whose name may indicate its codec. */
   JsonLines(InputStream raw, String name) throws IOException {
     try {
-      InputStream bytes = Compression.open(raw, name);
-      if (startsWith(bytes, "efbbbf")) {
-        bytes.skipNBytes(3);
-      }
-      utf16 = startsWith(bytes, "fffe") || startsWith(bytes, "feff");
+      TextBytes text = TextBytes.of(Compression.open(raw, name));
+      Optional<Charset> other = text.marked().filter(not(UTF_8::equals));
+      converts = other.isPresent();
       // ISO 8859-1 maps each byte to one character and back.
-      in = new InputStreamReader(bytes, (utf16 ? UTF_16 : ISO_8859_1).newDecoder());
+      in = new InputStreamReader(text.bytes(), other.orElse(ISO_8859_1).newDecoder());
     } catch (IOException e) {
       raw.close();
       throw e;
     }
-  }
-
-  private static boolean startsWith(InputStream bytes, String hex) throws IOException {
-    bytes.mark(hex.length());
-    String start = HexFormat.of().formatHex(bytes.readNBytes(hex.length() / 2));
-    bytes.reset();
-    return start.equals(hex);
   }
 
   @Override
@@ -69,7 +62,7 @@ public final class JsonLines implements HistoryFile {
         line++;
         String event = text.toString();
         if (!event.isBlank()) {
-          return event.getBytes(utf16 ? UTF_8 : ISO_8859_1);
+          return event.getBytes(converts ? UTF_8 : ISO_8859_1);
         }
         if (next < 0) {
           return null;
