@@ -2,62 +2,50 @@ package io.byssus.runtime;
 
 import java.lang.reflect.Field;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * A private field of a library that an optimisation needs. If the field is missing, or the JVM
- * refuses access to it (JEP 500), this logs one warning and then does nothing. Thread-safe.
+ * A private field of a library. Keep it in a static field, so that a version of the library that
+ * lacks it fails when the class is loaded. Thread-safe.
  */
 public final class LibraryField {
-  private static final Logger log = LoggerFactory.getLogger(LibraryField.class);
-
-  private final String name;
-  private final String consequence;
-  private volatile Optional<Field> field = Optional.empty();
+  private final Field field;
 
   /**
    * Finds a field that a class declares.
    *
-   * @param consequence what happens without the optimisation, for the warning
+   * @throws LinkageError if there is none, or it is not accessible
    */
-  public LibraryField(Class<?> type, String field, String consequence) {
-    this.name = type.getName() + "." + field;
-    this.consequence = consequence;
+  public LibraryField(Class<?> type, String name) {
     try {
-      Field found = type.getDeclaredField(field);
-      found.setAccessible(true);
-      this.field = Optional.of(found);
+      field = type.getDeclaredField(name);
+      field.setAccessible(true);
     } catch (NoSuchFieldException | RuntimeException e) {
-      disable(e);
+      throw unsupported(type, name, e);
     }
   }
 
-  /** Returns the field's value, or empty if it is null or cannot be read. */
+  /** Returns the field's value, or empty if it is null. */
   public Optional<Object> get(Object owner) {
-    Optional<Field> usable = field;
     try {
-      return usable.isPresent() ? Optional.ofNullable(usable.get().get(owner)) : Optional.empty();
-    } catch (IllegalAccessException | IllegalArgumentException e) {
-      disable(e);
-      return Optional.empty();
+      return Optional.ofNullable(field.get(owner));
+    } catch (IllegalAccessException e) {
+      throw unsupported(field.getDeclaringClass(), field.getName(), e);
     }
   }
 
-  /** Sets the field's value, if that is possible. */
+  /** Sets the field's value. */
   public void set(Object owner, Object value) {
-    Optional<Field> usable = field;
     try {
-      if (usable.isPresent()) {
-        usable.get().set(owner, value);
-      }
-    } catch (IllegalAccessException | IllegalArgumentException e) {
-      disable(e);
+      field.set(owner, value);
+    } catch (IllegalAccessException e) {
+      throw unsupported(field.getDeclaringClass(), field.getName(), e);
     }
   }
 
-  private void disable(Exception cause) {
-    field = Optional.empty();
-    log.warn("Cannot access {}, so {}: {}", name, consequence, cause.toString());
+  private static LinkageError unsupported(Class<?> type, String name, Exception cause) {
+    return new LinkageError(
+        "cannot access %s.%s; use the libraries and the Java version of the distribution"
+            .formatted(type.getName(), name),
+        cause);
   }
 }

@@ -173,9 +173,9 @@ final class SharedClientsTest {
 
   private static ProducerMetadata metadata(SharedProducer handle) {
     return (ProducerMetadata)
-        new LibraryField(SharedProducer.class, "producer", "the test fails")
+        new LibraryField(SharedProducer.class, "producer")
             .get(handle)
-            .flatMap(new LibraryField(KafkaProducer.class, "metadata", "the test fails")::get)
+            .flatMap(new LibraryField(KafkaProducer.class, "metadata")::get)
             .orElseThrow();
   }
 

@@ -57,8 +57,6 @@ final class TransactionalProducerTest {
 
   private static ProducerMetadata metadata(TransactionalProducer producer) {
     return (ProducerMetadata)
-        new LibraryField(KafkaProducer.class, "metadata", "the test fails")
-            .get(producer)
-            .orElseThrow();
+        new LibraryField(KafkaProducer.class, "metadata").get(producer).orElseThrow();
   }
 }

@@ -16,11 +16,10 @@ final class BatchCompression {
 
   private static final Compression LZ4 = Compression.lz4().build();
 
-  private static final String DISABLED = "large batches of the log are not compressed";
   private static final LibraryField ACCUMULATOR =
-      new LibraryField(KafkaProducer.class, "accumulator", DISABLED);
+      new LibraryField(KafkaProducer.class, "accumulator");
   private static final LibraryField COMPRESSION =
-      new LibraryField(RecordAccumulator.class, "compression", DISABLED);
+      new LibraryField(RecordAccumulator.class, "compression");
 
   private final Optional<Object> accumulator;
   private volatile boolean compresses;

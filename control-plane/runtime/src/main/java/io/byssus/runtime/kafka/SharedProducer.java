@@ -27,11 +27,7 @@ public final class SharedProducer implements AutoCloseable {
   private static final Map<String, Object> SETTINGS =
       Map.of("enable.idempotence", false, "max.in.flight.requests.per.connection", 1);
 
-  private static final LibraryField METADATA =
-      new LibraryField(
-          KafkaProducer.class,
-          "metadata",
-          "brokers with auto.create.topics.enable may create deleted topics again");
+  private static final LibraryField METADATA = new LibraryField(KafkaProducer.class, "metadata");
 
   private record Key(KafkaClients kafka, Duration timeout) {}
 

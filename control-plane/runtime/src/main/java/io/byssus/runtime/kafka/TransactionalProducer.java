@@ -89,7 +89,6 @@ public final class TransactionalProducer extends KafkaProducer<byte[], byte[]> {
   }
 
   private static LibraryField field(String name) {
-    return new LibraryField(
-        KafkaProducer.class, name, "a definition can stall if its input topic is created again");
+    return new LibraryField(KafkaProducer.class, name);
   }
 }

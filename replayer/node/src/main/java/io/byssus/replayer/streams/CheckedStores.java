@@ -25,8 +25,7 @@ import org.rocksdb.RocksIterator;
 public record CheckedStores(String name) implements KeyValueBytesStoreSupplier {
   private static final Field ROCKS_ITERATOR = rocksIteratorField();
 
-  private static final LibraryField DATABASE =
-      new LibraryField(RocksDBStore.class, "db", "lookups of absent state entries are slower");
+  private static final LibraryField DATABASE = new LibraryField(RocksDBStore.class, "db");
 
   private static Field rocksIteratorField() {
     try {

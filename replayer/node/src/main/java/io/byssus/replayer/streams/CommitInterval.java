@@ -24,11 +24,7 @@ final class CommitInterval {
   /** A short backlog must not delay results further. */
   private static final long MIN_BACKLOG_NANOS = Duration.ofSeconds(2).toNanos();
 
-  private static final LibraryField MILLIS =
-      new LibraryField(
-          StreamThread.class,
-          "commitTimeMs",
-          "Kafka Streams catches up with a backlog more slowly");
+  private static final LibraryField MILLIS = new LibraryField(StreamThread.class, "commitTimeMs");
 
   private final Map<TopicPartition, Long> behindSince = new HashMap<>();
   private final boolean batched;
