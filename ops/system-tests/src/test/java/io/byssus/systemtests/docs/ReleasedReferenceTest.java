@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -31,6 +32,8 @@ final class ReleasedReferenceTest {
       Pattern.compile("(?:^[-|] |(?<=Shared:.{0,999})\\[)`([^` ]+)");
 
   private static final Pattern QUOTED = Pattern.compile("`([^`]+)`");
+
+  private static final Pattern DEFAULT = Pattern.compile("\\| (`[^`]+`) \\|[^|]*(default `[^`]*`)");
 
   private record Entry(String section, String name) {}
 
@@ -52,6 +55,29 @@ final class ReleasedReferenceTest {
             .collect(toSet());
     released.removeIf(gone -> announced.contains(gone.name) || announced.contains(gone.section));
     assertEquals(List.of(), List.copyOf(released), "restore these, or add an upgrade step");
+  }
+
+  /** Stored definitions omit their defaults, so a new default would change them while they run. */
+  @Test
+  void noDefaultOfADefinitionHasChanged(@TempDir Path folder) throws Exception {
+    String page = "reference/definitions.md";
+    Set<Entry> released = defaults(ReleasedManual.extract(folder).resolve("ops/docs/" + page));
+    assertTrue(released.size() > 10, "the page was not understood");
+
+    released.removeAll(defaults(DOCS.resolve(page)));
+    assertEquals(Set.of(), released);
+  }
+
+  private static Set<Entry> defaults(Path page) throws IOException {
+    Set<Entry> defaults = new LinkedHashSet<>();
+    for (String section : Files.readString(page).split("\n## ", -1)) {
+      String kind = section.lines().findFirst().orElseThrow();
+      DEFAULT
+          .matcher(section)
+          .results()
+          .forEach(row -> defaults.add(new Entry(kind, row.group(1) + " " + row.group(2))));
+    }
+    return defaults;
   }
 
   private static Set<Entry> entries(Path page) throws IOException {
