@@ -5,25 +5,35 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.google.common.io.MoreFiles;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cluster.LocalCluster;
 import io.byssus.cluster.LocalClusterConfig;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * What a release has stored opens whole in every later one. {@code released/COMMIT.zip} holds the
@@ -79,6 +89,92 @@ class ReleasedDataIT {
           "--session",
           expected.resolve("session").toString());
     }
+  }
+
+  /**
+   * The databases, receivers and repositories of the definitions no longer exist, and Kafka has
+   * deleted the events. So the results can only come from the stored state.
+   */
+  @ParameterizedTest
+  @CsvSource({"262c6f7, 2", "7d6f1294, 3", "67ff5257, 4", "e542dc98, 5"})
+  void everyKindOfDefinitionOpensWithItsResults(String commit, int format) throws Exception {
+    unpack(commit);
+    Path expected = folder.resolve("expected");
+    try (LocalCluster cluster =
+        LocalCluster.start(
+            new LocalClusterConfig(
+                folder.resolve("data"), OptionalInt.empty(), OptionalInt.empty(), 0))) {
+      String endpoint = cluster.endpoint();
+      await(() -> run.expect(ExitCodes.OK, endpoint, "admin", "finish-upgrade"));
+
+      run.input(
+          """
+          {"user": "u1", "id": "e2", "what": "film", "time": 1767225602000}
+          {"user": "u1", "id": "e4", "what": "page", "time": 1767225604000}
+          """
+              .getBytes(StandardCharsets.UTF_8));
+      run.expect(ExitCodes.OK, endpoint, "signals", "send", "events", "-");
+      await(
+          () -> {
+            run.expect(ExitCodes.OK, endpoint, "signals", "session", "visits", "u1");
+            assertEquals(3, run.json().findPath("count").asInt(), "the repeated event counts once");
+          });
+      if (format >= 3) {
+        run.expect(ExitCodes.OK, endpoint, "kv", "put", "stock", "u1", "{}");
+        await(() -> run.expect(ExitCodes.OK, endpoint, "kv", "get", "stock-stock", "u1"));
+      }
+
+      try (Stream<Path> files = Files.list(expected)) {
+        for (Path file : files.filter(one -> one.toString().endsWith(".jsonl")).toList()) {
+          String name = MoreFiles.getNameWithoutExtension(file);
+          run.expect(ExitCodes.OK, endpoint, "export", "--namespace", name);
+          assertEquals(
+              untouched(Files.readAllLines(file)), untouched(run.text().lines().toList()), name);
+        }
+      }
+      run.expect(ExitCodes.OK, endpoint, "get", "--json");
+      assertEquals(
+          generations(JSON.readTree(expected.resolve("definitions.json").toFile())),
+          generations(run.json()),
+          "nothing is rebuilt");
+    }
+  }
+
+  private static void await(ThrowingRunnable assertion) {
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(2))
+        .pollInterval(Duration.ofMillis(500))
+        .untilAsserted(assertion);
+  }
+
+  /** The values by key, except for the key that the test changes. */
+  private static Map<String, JsonNode> untouched(List<String> exported) throws IOException {
+    Map<String, JsonNode> values = new TreeMap<>();
+    for (String line : exported) {
+      JsonNode record = JSON.readTree(line);
+      String key = record.get("partition_key").textValue();
+      if (!key.equals("u1")) {
+        values.put(key + "/" + record.get("sort_key").textValue(), record.get("value"));
+      }
+    }
+    assertFalse(values.isEmpty());
+    return values;
+  }
+
+  private static Set<String> generations(JsonNode definitions) {
+    Set<String> all = new TreeSet<>();
+    for (JsonNode definition : definitions) {
+      for (JsonNode generation : definition.required("generations")) {
+        all.add(
+            "%s %s %s %s"
+                .formatted(
+                    definition.required("kind"),
+                    definition.required("name"),
+                    generation.required("generation"),
+                    generation.required("state")));
+      }
+    }
+    return all;
   }
 
   private void compareVersions(String endpoint, List<String> expected) throws IOException {
