@@ -27,8 +27,9 @@ RESPONSES = {
     "Get": kv.GetResponse(record=RECORD),
     "MultiGet": kv.MultiGetResponse(results=[{"record": RECORD}]),
     "MultiScan": kv.MultiScanResponse(results=[{"page": {"records": [RECORD]}}]),
-    "Find": views.FindResponse(documents=[{"json": ROW}]),
-    "QueryIndex": views.FindResponse(next_page_token="next", scan_limit_reached=True),
+    "QueryIndex": views.FindResponse(
+        documents=[{"json": ROW}], next_page_token="next", scan_limit_reached=True
+    ),
     "Query": signals.QueryResponse(results=[{"results": [{"value": ROW}]}]),
     "GetValues": signals.GetValuesResponse(results=[{"values": ROW}]),
     "Subscribe": BATCH,
@@ -96,7 +97,7 @@ class NumbersTest(unittest.TestCase):
             client.signals.send("payments", client.signals.values("paid", [Decimal("7.50")]))
             next(client.view("invoices").find("all", start=Decimal("1e-8"), stop=Decimal(HUGE)))
         self.assertEqual([ROW], signals.SendEventsRequest.FromString(self.requests["SendEvents"]).events)
-        find = views.FindRequest.FromString(self.requests["Find"])
+        find = views.QueryRequest.FromString(self.requests["QueryIndex"])
         self.assertEqual(("0.00000001", HUGE), (getattr(find, "from"), find.to))
 
     def test_equal_decimals_read_the_same_key(self) -> None:
@@ -117,7 +118,7 @@ class NumbersTest(unittest.TestCase):
             page = view.find_page("two", [(7, True), ("a", Decimal("1e-8"))], filter="true", params=params)
             self.assertRaises(ValueError, view.find_page, "two", [])
             self.assertRaises(TypeError, view.find_page, "two", {1, 2})
-        self.assertEqual(byssus.Page([], "next", True), page)
+        self.assertEqual((1, "next", True), (len(page.documents), page.next_page, page.scan_limit_reached))
         query = views.QueryRequest.FromString(self.requests["QueryIndex"])
         self.assertEqual(["7", "true", "a", "0.00000001"], query.by)
         self.assertEqual(f'{{"max": {TOTAL}, "day": "2026-03-29"}}', query.params)

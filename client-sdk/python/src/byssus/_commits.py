@@ -30,7 +30,7 @@ def read_after(
         reached, _ = connection.attempt(
             "changes.v1.ChangeService/AwaitCommit", wait, changes.AwaitCommitResponse, timeout
         )
-        if isinstance(request, views.FindRequest | views.QueryRequest):
+        if isinstance(request, views.QueryRequest):
             request.namespace_id, request.linearizable = reached.namespace_id, True
         else:
             request.options.namespace_id, request.options.consistency = reached.namespace_id, kv.LINEARIZABLE

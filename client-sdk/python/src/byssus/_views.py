@@ -16,7 +16,6 @@ from ._values import decimal_text, group_key
 from .kv.v1 import kv_pb2 as kv
 from .views.v1 import views_pb2 as views
 
-_FIND = "views.v1.ViewService/Find"
 _QUERY = "views.v1.ViewService/QueryIndex"
 
 Value = str | int | Decimal
@@ -159,13 +158,8 @@ class View:
         return request
 
     def _page(self, request: views.QueryRequest, after: After | None, check: ResultCheck) -> Page:
-        # Earlier releases serve only Find, whose fields have the same numbers.
-        plain = len(request.by) <= 1 and not (request.filter or request.params or request.scan_limit)
-        sent = views.FindRequest.FromString(request.SerializeToString()) if plain else request
-        method = _FIND if plain else _QUERY
-        found = read_after(self._connection, self.name, after, method, sent, views.FindResponse)
+        found = read_after(self._connection, self.name, after, _QUERY, request, views.FindResponse)
         check.accept(found)
-        request.linearizable = sent.linearizable
         documents = [
             Document((each.partition_key, each.sort_key), loads(each.json, self._exact_numbers))
             for each in found.documents

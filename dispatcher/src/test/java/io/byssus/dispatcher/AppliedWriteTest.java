@@ -7,11 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.byssus.model.CallHeaders;
 import io.byssus.model.ErrorCode;
-import io.byssus.model.Formats;
 import io.byssus.model.RecordTags;
-import io.byssus.proto.internal.v1.MapChange;
 import io.byssus.proto.internal.v1.OutcomeKind;
 import io.byssus.proto.kv.v1.Acknowledgement;
 import io.byssus.proto.kv.v1.PutRequest;
@@ -19,8 +16,6 @@ import io.byssus.proto.kv.v1.WriteOptions;
 import io.byssus.proto.kv.v1.WriteResponse;
 import io.byssus.proto.log.v1.LogRecord;
 import io.byssus.proto.log.v1.RecordTag;
-import io.grpc.Metadata;
-import io.grpc.stub.MetadataUtils;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -44,30 +39,9 @@ class AppliedWriteTest {
   }
 
   @Test
-  void sessionAndIdempotencyHeadersAreRefusedWhileOlderDispatchersMayRun() {
-    for (Metadata.Key<String> name : List.of(CallHeaders.SESSION, CallHeaders.IDEMPOTENCY_KEY)) {
-      var headers = new Metadata();
-      headers.put(name, "a");
-      var kv = cluster.kv().withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
-      assertEquals(
-          ErrorCode.FORMAT_NOT_RAISED,
-          TestCluster.failure(() -> kv.put(applied("de", "a"))).code());
-    }
-    assertEquals(0, cluster.logged());
-  }
-
-  @Test
-  void aTagReachesTheLogOnlyWhenEveryReplicaCanReadIt() throws Exception {
+  void tagsReachTheLogWhole() throws Exception {
     RecordTag one = RecordTags.of(7, TestCluster.bytes("a"));
     RecordTag two = RecordTags.of(8, TestCluster.bytes("b"));
-    LogRecord early = logged(one);
-    assertEquals(Formats.FIRST, early.getFormatVersion());
-    assertEquals(7, early.getWrite().getOperations(0).getCondition().getVersionEquals());
-    assertEquals(ErrorCode.FORMAT_NOT_RAISED, TestCluster.failure(() -> logged(one, two)).code());
-
-    var raised = TestCluster.cluster().toBuilder().setLogFormatVersion(Formats.TAG_CONDITIONS);
-    cluster.controlPlane.change(MapChange.newBuilder().setCluster(raised).build());
-    await().until(() -> logged(one).getFormatVersion() == Formats.TAG_CONDITIONS);
     assertEquals(
         List.of(one, two),
         logged(one, two).getWrite().getOperations(0).getCondition().getTagIn().getTagsList());

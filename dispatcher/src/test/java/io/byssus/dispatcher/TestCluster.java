@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import io.byssus.fakes.InMemoryWal;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
+import io.byssus.model.Formats;
 import io.byssus.model.GrpcErrors;
 import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.proto.internal.v1.Cluster;
@@ -114,7 +115,7 @@ public final class TestCluster implements AutoCloseable {
         .setShardCount(SHARDS)
         .setReplicationFactor(2)
         .setLog(LogIdentity.newBuilder().setTopic("test.wal"))
-        .setLogFormatVersion(1)
+        .setLogFormatVersion(Formats.OLDEST_RUNNING)
         .build();
   }
 

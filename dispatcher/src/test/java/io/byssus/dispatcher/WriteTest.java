@@ -61,7 +61,7 @@ class WriteTest {
     WriteResponse put = cluster.put("de", "berlin", "3.6M");
     LogRecord record = cluster.log(put.getShard()).get(0);
     assertEquals(Position.pack(1, 0), put.getPosition());
-    assertEquals(Formats.FIRST, record.getFormatVersion());
+    assertEquals(Formats.OLDEST_RUNNING, record.getFormatVersion());
     assertEquals(cluster.namespace.getRules().getNamespaceId(), record.getNamespaceId());
     assertEquals(cluster.namespace.getRules().getVersion(), record.getRulesVersion());
     assertEquals(bytes("de"), record.getWrite().getPartitionKey());

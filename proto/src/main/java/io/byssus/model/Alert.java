@@ -11,9 +11,6 @@ public enum Alert {
   /** Dead letters in the last hour. */
   DEAD_LETTERS("maxDeadLetters");
 
-  /** The cluster format from which definitions can have the block. */
-  public static final int FORMAT = 4;
-
   private final String setting;
 
   Alert(String setting) {

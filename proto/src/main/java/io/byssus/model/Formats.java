@@ -21,82 +21,18 @@ import java.util.Optional;
  *
  * <p>To add a field to a stored message, mark it with {@code since_format}, and a value to an enum
  * in one with {@code value_since_format}; raise {@link #HIGHEST} once for each release, and add a
- * line to the table in {@code ops/docs/operations/upgrade.md}.
+ * line to the table in {@code ops/docs/operations/upgrade.md}. Decision 0022 says how {@link
+ * #OLDEST_RUNNING} moves.
  */
 public final class Formats {
   /** The format of the first release. */
   public static final int FIRST = 1;
 
-  /** The first format with snapshots, a trimmed log and backups. */
-  public static final int SNAPSHOTS = 3;
-
-  /** The first format that records authors, principals and the former names of namespaces. */
-  public static final int ACCESS_CONTROL = 3;
-
-  /** The first format with pools of servers and the comparison of replicas. */
-  public static final int POOLS = 3;
-
-  /** The first format that records the members of the control plane. */
-  public static final int MEMBERS = 3;
-
-  /** The first format in which a cluster claims its folder in the store, and has a lineage. */
-  public static final int CLAIMS = 4;
-
-  /** The first format in which every dispatcher supports session and idempotency headers. */
-  public static final int CLIENT_HEADERS = 4;
-
-  /** The first format with conditions on the tag of a record. */
-  public static final int TAG_CONDITIONS = 5;
-
-  /** The first format in which a generation's connection settings change without a rebuild. */
-  public static final int RECONNECTIONS = 5;
-
-  /** The first format in which new generations compute with the types of their inputs. */
-  public static final int TYPES = 5;
-
-  /** The first format in which every dispatcher keeps the default partitions of a definition. */
-  public static final int DEFAULT_PARTITIONS = 5;
-
-  /** The first format that stores the properties of its kind with a definition. */
-  public static final int KIND_PROPERTIES = 5;
-
-  /** The first format in which definitions are placed on some replayers, and sleep. */
-  public static final int PLACEMENT = 5;
-
   /**
-   * The first format whose readers of cuts apply the logged values of a row that was read again.
+   * The lowest format in which a cluster runs: that of the previous release. The control plane
+   * raises a lower one before anything else starts. Only readers of stored data know lower formats.
    */
-  public static final int LOGGED_ROWS = 5;
-
-  /** The first format whose replayers read history from S3. */
-  public static final int S3_HISTORY = 5;
-
-  /** The first format in which aggregates and segments can show only whole commits. */
-  public static final int GATES = 5;
-
-  /** The first format in which every kind with results can have the limit {@code maxStaleness}. */
-  public static final int STALENESS_LIMITS = 5;
-
-  /** Namespaces can be purged, and a halted replica discards them before their drop. */
-  public static final int PURGES = 5;
-
-  /** The format from which damaged replicas are rebuilt automatically. */
-  public static final int REPAIRS = 5;
-
-  /** The setting {@code publish} of sessions and aggregates. */
-  public static final int LATEST_RESULTS = 5;
-
-  /** The first format in which a log record can hold several writes. */
-  public static final int WRITE_BLOCKS = 5;
-
-  /** The first format in which definitions read the topics of other Kafka clusters. */
-  public static final int KAFKA_SOURCES = 5;
-
-  /** Views have {@code having}, and indexes have several fields, directions and {@code each}. */
-  public static final int COMPOSITE_INDEXES = 5;
-
-  /** The first format in which a result's quota passes to the next generation that serves it. */
-  public static final int SERVED_QUOTAS = 5;
+  public static final int OLDEST_RUNNING = 5;
 
   /** The first format in which capture replaces only the large columns of an oversized row. */
   public static final int LARGE_VALUES = 6;

@@ -153,14 +153,12 @@ public final class WriteBlocks {
           .addAcceptUntilDeltas(stamp.getAcceptUntilMs() - first.getAcceptUntilMs());
     }
 
-    /** Sets a record's stamp and body. A single write needs no block, and so no later format. */
+    /** Sets a record's stamp and body. A single write needs no block. */
     public LogRecord.Builder setBody(LogRecord.Builder record) {
       record.setStamp(first);
       return block.getWritesCount() == 1
           ? record.setWrite(block.getWrites(0))
-          : record
-              .setBlock(block.build())
-              .setFormatVersion(Math.max(record.getFormatVersion(), Formats.WRITE_BLOCKS));
+          : record.setBlock(block.build());
     }
   }
 }

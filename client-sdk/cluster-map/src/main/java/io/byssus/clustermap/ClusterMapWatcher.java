@@ -91,7 +91,7 @@ public final class ClusterMapWatcher implements AutoCloseable {
   /**
    * Like the other, for a process that has opened the cluster's log: a map with another log is
    * never applied. The cluster was initialised anew then, before it was used, and the process has
-   * to begin anew.
+   * to begin anew. Neither is a map below the {@link FormatFloor}.
    *
    * @param logReplaced is run once, on the watcher's thread
    */
@@ -136,7 +136,8 @@ public final class ClusterMapWatcher implements AutoCloseable {
     this.backoff = new Backoff(timings.firstPause(), timings.maxPause(), random);
     Optional<ClusterImage> last = file.flatMap(MapFile::read).map(ClusterImage::of);
     last.ifPresent(image -> checkCluster(image, "the cached cluster map"));
-    this.current = last.orElseGet(ClusterImage::empty);
+    this.current =
+        last.filter(image -> !FormatFloor.excludes(image)).orElseGet(ClusterImage::empty);
     this.logIdentity = logOf(current);
     client.speakFor(this::knownClusterId, this::knownRevision);
     this.listeners = new MapListeners(file, this::current);
@@ -235,11 +236,10 @@ public final class ClusterMapWatcher implements AutoCloseable {
           logReplaced.orElseThrow().run();
           return;
         }
-        if (e.code() == ErrorCode.WRONG_CLUSTER) {
+        if (e.code() == ErrorCode.WRONG_CLUSTER || e.code() == ErrorCode.FORMAT_NOT_RAISED) {
           if (refusal.isEmpty()) {
             log.error(
-                "Ignoring a control-plane member that is not in this process's cluster: member={}"
-                    + " reason={}",
+                "Ignoring the cluster map of a control-plane member: member={} reason={}",
                 member,
                 e.getMessage());
           }
@@ -288,6 +288,7 @@ public final class ClusterMapWatcher implements AutoCloseable {
             .build();
     try (WatchStream stream = WatchStream.open(client.channel(member), request)) {
       long behindSince = 0;
+      long openedAt = System.nanoTime();
       while (true) {
         Optional<WatchResponse> step = stream.next(timings.silence());
         if (step.isEmpty()) {
@@ -309,6 +310,9 @@ public final class ClusterMapWatcher implements AutoCloseable {
         backoff.reset();
         apply(step.get());
         onMessage.run();
+        if (current.revision() == 0 && System.nanoTime() - openedAt > timings.behind().toNanos()) {
+          return "it has no cluster map, and may be waiting to join the control plane";
+        }
       }
     }
   }
@@ -318,6 +322,7 @@ public final class ClusterMapWatcher implements AutoCloseable {
     if (next != current) {
       checkCluster(next, "the control plane");
       if (logReplaced.isPresent()) {
+        FormatFloor.check(next);
         checkLog(next);
       }
       publish(next);

@@ -177,6 +177,14 @@ final class ClusterMapWatcherTest {
   }
 
   @Test
+  void aMemberThatWaitsToJoinIsLeft() throws Exception {
+    answersAndLives(a, 0);
+    answers(b, Maps.whole(Maps.map("c", 9)));
+    watch(Optional.empty(), "");
+    awaitRevision(9);
+  }
+
+  @Test
   void aMemberThatIsBehindIsLeftAndNeverFollowedBack() throws Exception {
     List<Long> seen = new CopyOnWriteArrayList<>();
     answers(a, Maps.whole(Maps.map("c", 9)));

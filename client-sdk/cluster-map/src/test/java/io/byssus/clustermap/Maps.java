@@ -1,5 +1,6 @@
 package io.byssus.clustermap;
 
+import io.byssus.model.Formats;
 import io.byssus.proto.internal.v1.Cluster;
 import io.byssus.proto.internal.v1.ClusterMap;
 import io.byssus.proto.internal.v1.MapChange;
@@ -15,7 +16,12 @@ final class Maps {
   private Maps() {}
 
   static Cluster cluster(String id) {
-    return Cluster.newBuilder().setClusterId(id).setName("test").setShardCount(4).build();
+    return Cluster.newBuilder()
+        .setLogFormatVersion(Formats.OLDEST_RUNNING)
+        .setClusterId(id)
+        .setName("test")
+        .setShardCount(4)
+        .build();
   }
 
   static ClusterMap map(String clusterId, long revision) {

@@ -18,7 +18,6 @@ import io.byssus.client.internal.admin.NamespaceAdmin;
 import io.byssus.client.internal.admin.OperationCodec;
 import io.byssus.client.operations.OperationDescription;
 import io.byssus.clustermap.health.AdminCalls;
-import io.byssus.model.ErrorCode;
 import io.byssus.proto.admin.v1.AdminServiceGrpc;
 import io.byssus.proto.admin.v1.DescribeClusterRequest;
 import io.byssus.proto.admin.v1.DrainNodeRequest;
@@ -29,7 +28,6 @@ import io.byssus.proto.admin.v1.PlanRebalanceRequest;
 import io.byssus.proto.admin.v1.RebalanceRequest;
 import io.byssus.proto.admin.v1.SetReplicasRequest;
 import io.grpc.MethodDescriptor;
-import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
 
@@ -205,19 +203,9 @@ public final class AdminClient {
    *     the older release or away
    */
   public int finishUpgrade() {
-    try {
-      return call(
-              AdminServiceGrpc.getFinishUpgradeMethod(), FinishUpgradeRequest.getDefaultInstance())
-          .getFormat();
-    } catch (RefusedException e) {
-      if (Status.fromThrowable(e).getCode() == Status.Code.UNIMPLEMENTED) {
-        throw new RefusedException(
-            ErrorCode.FORMAT_NOT_RAISED,
-            "the dispatcher runs an older release; upgrade every dispatcher first",
-            e);
-      }
-      throw e;
-    }
+    return call(
+            AdminServiceGrpc.getFinishUpgradeMethod(), FinishUpgradeRequest.getDefaultInstance())
+        .getFormat();
   }
 
   /** The nodes, by id. */

@@ -1,11 +1,8 @@
 package io.byssus.client;
 
-import com.google.protobuf.InvalidProtocolBufferException;
-import io.byssus.proto.views.v1.FindRequest;
 import io.byssus.proto.views.v1.QueryRequest;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Selects documents through an index of a view; see {@link ViewsClient#find}. Immutable.
@@ -149,20 +146,5 @@ public final class IndexQuery {
 
   QueryRequest toProto(String view) {
     return request.toBuilder().setView(view).build();
-  }
-
-  /** The same request for {@code Find}, which earlier releases serve too, if that is possible. */
-  Optional<FindRequest> toFind(String view) {
-    if (request.getByCount() > 1
-        || !request.getFilter().isEmpty()
-        || !request.getParams().isEmpty()
-        || request.getScanLimit() > 0) {
-      return Optional.empty();
-    }
-    try {
-      return Optional.of(FindRequest.parseFrom(toProto(view).toByteString()));
-    } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("QueryRequest does not include FindRequest", e);
-    }
   }
 }

@@ -23,7 +23,6 @@ import io.byssus.proto.signals.v1.SendEventsRequest;
 import io.byssus.proto.signals.v1.SignalServiceGrpc;
 import io.byssus.proto.signals.v1.UserResults;
 import io.grpc.MethodDescriptor;
-import io.grpc.Status;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -161,24 +160,16 @@ public final class SignalsClient {
    */
   public Optional<Signal> session(String name, String user) {
     var request = GetCurrentRequest.newBuilder().setName(name).addUsers(user);
-    try {
-      return read(
-              SignalServiceGrpc.getGetCurrentMethod(),
-              List.of(name),
-              (same, options) -> request.setOptions(options).build())
-          .get(0)
-          .getResults(0)
-          .getResultsList()
-          .stream()
-          .findFirst()
-          .map(SignalsClient::signal);
-    } catch (RefusedException e) {
-      if (Status.fromThrowable(e).getCode() != Status.Code.UNIMPLEMENTED) {
-        throw e;
-      }
-      // A dispatcher of an earlier release can only return the result that starts last.
-      return latest(name, user, 1).stream().findFirst();
-    }
+    return read(
+            SignalServiceGrpc.getGetCurrentMethod(),
+            List.of(name),
+            (same, options) -> request.setOptions(options).build())
+        .get(0)
+        .getResults(0)
+        .getResultsList()
+        .stream()
+        .findFirst()
+        .map(SignalsClient::signal);
   }
 
   /** The values of an Aggregate for one key; see {@link #values(List, List)}. */

@@ -89,13 +89,7 @@ public final class ViewsClient {
 
   private IndexPage find(String view, IndexQuery query, Duration deadline) {
     FindResponse page =
-        query
-            .toFind(view)
-            .map(plain -> client.call(deadline, ViewServiceGrpc.getFindMethod(), plain))
-            .orElseGet(
-                () ->
-                    client.call(
-                        deadline, ViewServiceGrpc.getQueryIndexMethod(), query.toProto(view)));
+        client.call(deadline, ViewServiceGrpc.getQueryIndexMethod(), query.toProto(view));
     client.checkResult(query.results(), page);
     return new IndexPage(
         page.getDocumentsList().stream()

@@ -38,8 +38,7 @@ import org.junit.jupiter.api.Test;
  *   <li>the sum that an increment was told is the one that its first copy made.
  * </ul>
  *
- * <p>Half of the writes go one by one, the others by a streamed writer, in one order. One
- * dispatcher lacks {@code MultiWrite}.
+ * <p>Half of the writes go one by one, the others by a streamed writer, in one order.
  *
  * <p>The seed fixes what is written and what goes wrong how often; threads and sockets keep their
  * own time.
@@ -81,7 +80,6 @@ final class AtMostOnceTest {
   private void run(long seed) throws Exception {
     try (FakeCluster cluster = new FakeCluster(2, 2);
         ByssusClient client = client(cluster, seed)) {
-      cluster.dispatchers.get(0).older = true;
       cluster.faults = faults(new Random(seed));
       AtomicBoolean over = new AtomicBoolean();
       Thread releasing = releasing(cluster, new Random(seed + 1), over);

@@ -23,6 +23,7 @@ import io.byssus.proto.definitions.v1.GetDefinitionRequest;
 import io.byssus.proto.definitions.v1.GetDefinitionResponse;
 import io.byssus.proto.definitions.v1.ListDefinitionsRequest;
 import io.byssus.proto.definitions.v1.ListDefinitionsResponse;
+import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.definitions.v1.RollbackDefinitionRequest;
 import io.byssus.proto.definitions.v1.RollbackDefinitionResponse;
 import io.grpc.Server;
@@ -129,6 +130,8 @@ final class DefinitionsClientTest {
           .setNodeId("replayer-1")
           .addPartsBuilder()
           .setPart("sakila.film")
+          .setRole(PartStatus.Role.TABLE)
+          .setState(PartStatus.State.RUNNING)
           .setRunning(true)
           .setLagRecords(7)
           .addWarnings("so");

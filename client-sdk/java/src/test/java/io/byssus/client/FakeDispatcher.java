@@ -27,7 +27,6 @@ import io.byssus.proto.kv.v1.ScanResponse;
 import io.byssus.proto.kv.v1.ScanResult;
 import io.byssus.proto.kv.v1.ScanShardRequest;
 import io.byssus.proto.kv.v1.ScanShardResponse;
-import io.byssus.proto.kv.v1.WriteStreamRequest;
 import io.byssus.proto.kv.v1.WriteStreamResponse;
 import io.grpc.Context;
 import io.grpc.Contexts;
@@ -71,7 +70,7 @@ final class FakeDispatcher extends KvServiceGrpc.KvServiceImplBase implements Au
   /** Whether it refuses all calls but those of last resort. */
   volatile boolean isolated;
 
-  /** Whether it is of a release that has neither MultiScan nor MultiWrite. */
+  /** Whether it is of a release that lacks MultiScan. */
   volatile boolean older;
 
   /** A scan's records per piece. */
@@ -172,17 +171,8 @@ final class FakeDispatcher extends KvServiceGrpc.KvServiceImplBase implements Au
 
   @Override
   public StreamObserver<MultiWriteRequest> multiWrite(StreamObserver<WriteStreamResponse> to) {
-    if (older) {
-      return super.multiWrite(to);
-    }
     streams.incrementAndGet();
     return new FakeWriteStream(cluster, writes, REQUEST_ID.get(), to).multi();
-  }
-
-  @Override
-  public StreamObserver<WriteStreamRequest> writeStream(StreamObserver<WriteStreamResponse> to) {
-    streams.incrementAndGet();
-    return new FakeWriteStream(cluster, writes, REQUEST_ID.get(), to).ofNamespace();
   }
 
   @Override

@@ -11,9 +11,7 @@ import io.byssus.proto.kv.v1.WriteError;
 import io.byssus.proto.kv.v1.WriteOptions;
 import io.byssus.proto.kv.v1.WriteResponse;
 import io.byssus.proto.kv.v1.WriteResult;
-import io.byssus.proto.kv.v1.WriteStreamOpen;
 import io.byssus.proto.kv.v1.WriteStreamOpened;
-import io.byssus.proto.kv.v1.WriteStreamRequest;
 import io.byssus.proto.kv.v1.WriteStreamResponse;
 import io.byssus.proto.kv.v1.WriterStamp;
 import io.grpc.Status;
@@ -28,7 +26,6 @@ final class FakeWriteStream {
   private final FakeWrites writes;
   private final StreamObserver<WriteStreamResponse> to;
   private final String streamId;
-  private WriteEntry terms;
   private int window;
 
   // Guarded by this.
@@ -54,33 +51,6 @@ final class FakeWriteStream {
         request -> {
           open(2 * cluster.windowWrites);
           request.getEntriesList().forEach(this::take);
-        });
-  }
-
-  /** Serves a {@code WriteStream} call. */
-  StreamObserver<WriteStreamRequest> ofNamespace() {
-    return observer(
-        request -> {
-          if (request.hasOpen()) {
-            WriteStreamOpen open = request.getOpen();
-            if (!cluster.namespaces.containsKey(open.getNamespace())) {
-              end(ErrorCode.NAMESPACE_NOT_FOUND);
-              return;
-            }
-            if (cluster.namespaces.get(open.getNamespace()) != open.getNamespaceId()) {
-              end(ErrorCode.NAMESPACE_CHANGED);
-              return;
-            }
-            terms =
-                WriteEntry.newBuilder()
-                    .setNamespace(open.getNamespace())
-                    .setNamespaceId(open.getNamespaceId())
-                    .setWriterId(open.getWriterId())
-                    .setAcknowledgement(open.getAcknowledgement())
-                    .build();
-          }
-          open(cluster.windowWrites);
-          take(terms.toBuilder().addAllWrites(request.getWritesList()).build());
         });
   }
 

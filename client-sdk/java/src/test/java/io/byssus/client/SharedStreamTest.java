@@ -31,17 +31,6 @@ final class SharedStreamTest extends WriteScenario {
     cluster.dispatchers.forEach(dispatcher -> assertTrue(dispatcher.streams.get() <= 1));
   }
 
-  @Test
-  void aDispatcherWithoutMultiWriteGetsAStreamForEachSetOfTerms() {
-    cluster.dispatchers.forEach(dispatcher -> dispatcher.older = true);
-    use(cluster.client().retryPolicy(PATIENT));
-    writeWithManyTerms();
-    cluster.namespaces.put("n1", 500);
-    assertTrue(client.namespace("n1").put(AMSTERDAM, "recreated").tookEffect());
-    cluster.namespaces.remove("n2");
-    failure(NamespaceNotFoundException.class, client.namespace("n2").putAsync(AMSTERDAM, "x"));
-  }
-
   private void writeWithManyTerms() {
     List<CompletableFuture<WriteResult>> writes = new ArrayList<>();
     for (int i = 0; i < 300; i++) {
@@ -136,15 +125,6 @@ final class SharedStreamTest extends WriteScenario {
     assertTrue(places.put(AMSTERDAM, "passes").tookEffect());
     assertTrue(batches.stream().noneMatch(CompletableFuture::isDone));
     assertEquals(1, cluster.dispatchers.get(0).streams.get());
-  }
-
-  @Test
-  void anIdleStreamToADispatcherWithoutMultiWriteIsClosedSoon() {
-    cluster.dispatchers.get(1).close();
-    cluster.dispatchers.get(0).older = true;
-    places.put(AMSTERDAM, "first");
-    await().until(() -> cluster.cancelledStreams.get() == 1);
-    assertTrue(places.put(AMSTERDAM, "second").tookEffect());
   }
 
   @Test

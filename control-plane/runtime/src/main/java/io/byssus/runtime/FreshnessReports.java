@@ -3,19 +3,14 @@ package io.byssus.runtime;
 import com.google.common.collect.Sets;
 import io.byssus.clustermap.health.SkippedChanges;
 import io.byssus.model.ResultConditions;
-import io.byssus.proto.definitions.v1.Freshness;
-import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.proto.definitions.v1.InputFreshness;
 import io.byssus.proto.definitions.v1.InputFreshnessOrBuilder;
-import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.internal.v1.FreshnessReport;
 import io.byssus.proto.internal.v1.FreshnessReportOrBuilder;
 import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.proto.kv.v1.ResultCondition;
 import io.byssus.proto.kv.v1.ResultCondition.Code;
 import java.time.Duration;
-import java.util.Comparator;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The rules for reports of freshness that replayers, the leader and dispatchers share. */
@@ -170,25 +165,5 @@ public final class FreshnessReports {
   /** The text of an {@link #obstacle(Code, String, String, String)} that is {@code BEHIND}. */
   public static String obstacle(String kind, String name, String cause) {
     return obstacle(Code.BEHIND, kind, name, cause).getReason();
-  }
-
-  /** The freshness in a generation's status, also if a leader of release 4 has returned it. */
-  public static Optional<Freshness> of(Generation generation) {
-    return generation.hasFreshness()
-        ? Optional.of(generation.getFreshness())
-        : ofParts(generation.getStatusList().stream().flatMap(one -> one.getPartsList().stream()));
-  }
-
-  /** The latest time in some parts. Release 4 reports freshness only there, and only for views. */
-  public static Optional<Freshness> ofParts(Stream<PartStatus> parts) {
-    return parts
-        .filter(PartStatus::hasStalenessMs)
-        .max(Comparator.comparingLong(PartStatus::getCommitsAsOfMs))
-        .map(
-            part ->
-                Freshness.newBuilder()
-                    .setAsOfMs(part.getCommitsAsOfMs())
-                    .setStalenessMs(part.getStalenessMs())
-                    .build());
   }
 }

@@ -4,14 +4,10 @@ import io.byssus.clustermap.ClusterImage;
 import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.ReadsTopics;
-import io.byssus.definitions.yaml.AlertSettings;
 import io.byssus.definitions.yaml.CheckedDefinition;
 import io.byssus.definitions.yaml.Definitions;
-import io.byssus.definitions.yaml.PlacementSettings;
-import io.byssus.model.Alert;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
-import io.byssus.model.Formats;
 import io.byssus.proto.definitions.v1.AppliedDefinition;
 import io.byssus.proto.definitions.v1.DefinitionChange;
 import io.byssus.proto.definitions.v1.Generation;
@@ -26,11 +22,9 @@ import io.byssus.runtime.config.SettingReference;
 import io.byssus.runtime.kafka.Topics;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -89,38 +83,19 @@ final class DefinitionApplier {
   /** Throws FORMAT_NOT_RAISED if a process that cannot read one of the settings may still run. */
   void refuseNewerSettings(int clusterFormat) {
     for (CheckedDefinition definition : definitions) {
-      var formats =
-          new LinkedHashMap<>(
-              DefinitionAccess.kindOf(definition.name()).settingFormats(definition.spec()));
-      if (clusterFormat < Alert.FORMAT
-          && Definitions.hasBlock(definition.yaml(), AlertSettings.KEY)) {
-        formats.put(AlertSettings.KEY, Alert.FORMAT);
-      }
-      if (clusterFormat < Formats.STALENESS_LIMITS && hasNewStalenessLimit(definition)) {
-        formats.put(AlertSettings.KEY + "." + Alert.STALENESS.setting(), Formats.STALENESS_LIMITS);
-      }
-      if (clusterFormat < Formats.PLACEMENT
-          && Definitions.hasBlock(definition.yaml(), PlacementSettings.KEY)) {
-        formats.put(PlacementSettings.KEY, Formats.PLACEMENT);
-      }
-      formats.forEach(
-          (setting, format) -> {
-            if (format > clusterFormat) {
-              throw new ByssusException(
-                  ErrorCode.FORMAT_NOT_RAISED,
-                  ("'%s' in %s needs cluster format %d; upgrade all processes, then run"
-                          + " 'byssus admin finish-upgrade'")
-                      .formatted(setting, definition.name(), format));
-            }
-          });
+      DefinitionAccess.kindOf(definition.name())
+          .settingFormats(definition.spec())
+          .forEach(
+              (setting, format) -> {
+                if (format > clusterFormat) {
+                  throw new ByssusException(
+                      ErrorCode.FORMAT_NOT_RAISED,
+                      ("'%s' in %s needs cluster format %d; upgrade all processes, then run"
+                              + " 'byssus admin finish-upgrade'")
+                          .formatted(setting, definition.name(), format));
+                }
+              });
     }
-  }
-
-  /** Release 4 has this limit only for views and change sources. */
-  private static boolean hasNewStalenessLimit(CheckedDefinition definition) {
-    return !Set.of("View", "ChangeSource").contains(definition.name().kind())
-        && AlertSettings.of(definition.yaml(), DefinitionAccess.kindOf(definition.name()))
-            .containsKey(Alert.STALENESS.setting());
   }
 
   List<CheckedDefinition> definitions() {
@@ -142,19 +117,15 @@ final class DefinitionApplier {
       List<StoredDefinition> before,
       ClusterImage cluster,
       DefaultPartitions partitions) {
-    int clusterFormat = cluster.format();
     var graph = new DefinitionGraph(before);
-    if (clusterFormat >= Formats.DEFAULT_PARTITIONS) {
-      definitions.replaceAll(each -> partitions.resolve(each, graph.generations(each.name())));
-    }
+    definitions.replaceAll(each -> partitions.resolve(each, graph.generations(each.name())));
     link(graph);
     List<DefinitionText> texts = definitions.stream().map(each -> text(each, graph)).toList();
-    boolean reconnects = clusterFormat >= Formats.RECONNECTIONS;
     List<DefinitionText> storable = new ArrayList<>();
     for (DefinitionText text : texts) {
       DefinitionText.Builder kept = text.toBuilder().clearReconnections();
       text.getReconnectionsList().stream()
-          .filter(change -> reconnects && isPermitted(text, change, graph))
+          .filter(change -> isPermitted(text, change, graph))
           .forEach(kept::addReconnections);
       storable.add(kept.build());
     }
@@ -174,7 +145,7 @@ final class DefinitionApplier {
       }
       List<Reconnection> reconnections = texts.get(i).getReconnectionsList();
       for (Reconnection change : reconnections) {
-        if (reconnects && !storable.get(i).getReconnectionsList().contains(change)) {
+        if (!storable.get(i).getReconnectionsList().contains(change)) {
           warnings.add(
               ("generation %d keeps its connection settings, because you lack a permission for"
                       + " something that it uses; to change them, apply with those permissions")
@@ -189,10 +160,6 @@ final class DefinitionApplier {
         }
       } else if (applied.get(i).getChange() == DefinitionChange.CHANGED) {
         warnings.addAll(rebuilt(definition.name(), graph));
-        if (!reconnects && !reconnections.isEmpty()) {
-          warnings.add(
-              "new connection settings cause a rebuild until 'byssus admin finish-upgrade'");
-        }
       }
       AppliedDefinition.Builder result = applied.get(i).toBuilder().addAllWarnings(warnings);
       if (result.getChange() == DefinitionChange.UNCHANGED && changesSpec(definition, graph)) {

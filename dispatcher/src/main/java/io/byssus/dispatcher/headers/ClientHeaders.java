@@ -8,7 +8,6 @@ import io.byssus.dispatcher.writes.IdempotencyKey;
 import io.byssus.model.ByssusException;
 import io.byssus.model.CallHeaders;
 import io.byssus.model.ErrorCode;
-import io.byssus.model.Formats;
 import io.byssus.proto.kv.v1.KvServiceGrpc;
 import io.byssus.proto.kv.v1.WriteResponse;
 import io.grpc.BindableService;
@@ -105,9 +104,7 @@ public final class ClientHeaders implements ServerInterceptor {
     if (requested) {
       requireSupport(call.getMethodDescriptor(), image);
     }
-    if (!(write || requested)
-        || image.cluster().isEmpty()
-        || image.format() < Formats.CLIENT_HEADERS) {
+    if (!(write || requested) || image.cluster().isEmpty()) {
       return next.startCall(call, headers);
     }
     SessionToken session =
@@ -140,14 +137,6 @@ public final class ClientHeaders implements ServerInterceptor {
           : new ByssusException(
               ErrorCode.CLUSTER_NOT_READY,
               "the cluster is not initialised; run 'byssus admin init'");
-    }
-    if (image.format() < Formats.CLIENT_HEADERS) {
-      throw new ByssusException(
-          ErrorCode.FORMAT_NOT_RAISED,
-          both
-              + " need cluster format "
-              + Formats.CLIENT_HEADERS
-              + "; run 'byssus admin finish-upgrade'");
     }
   }
 

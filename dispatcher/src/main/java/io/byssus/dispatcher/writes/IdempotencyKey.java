@@ -8,10 +8,13 @@ import io.byssus.model.StampTimes;
 import io.byssus.model.Stamps;
 import io.byssus.model.XxHash64;
 import io.byssus.proto.internal.v1.WriteOutcome;
+import io.byssus.proto.log.v1.Operation;
+import io.byssus.proto.log.v1.RecordTag;
 import io.byssus.proto.log.v1.Write;
 import io.byssus.proto.log.v1.WriterStamp;
 import io.grpc.Context;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 
 /**
  * A caller's name for all attempts of one write. Every dispatcher derives the same writer from it,
@@ -59,8 +62,20 @@ public record IdempotencyKey(String text) {
     return Stamps.toLog(
             ByteString.copyFrom(writer), 1, 1, nowMillis + StampTimes.ACCEPTED_FOR_MILLIS)
         .toBuilder()
-        .setWriteHash(XxHash64.hash(TagConditions.withoutHashes(write).toByteArray(), 0) | 1)
+        .setWriteHash(XxHash64.hash(hashed(write).toByteArray(), 0) | 1)
         .build();
+  }
+
+  /** The stored hash treats a condition on one tag as a condition on that tag's version. */
+  private static Write hashed(Write write) {
+    Write.Builder hashed = write.toBuilder();
+    for (Operation.Builder operation : hashed.getOperationsBuilderList()) {
+      List<RecordTag> tags = operation.getCondition().getTagIn().getTagsList();
+      if (tags.size() == 1) {
+        operation.getConditionBuilder().setVersionEquals(tags.get(0).getVersion());
+      }
+    }
+    return hashed.build();
   }
 
   /** Throws INVALID_REQUEST if the outcome is that of a different write with the same key. */

@@ -152,7 +152,6 @@ final class LogAppender {
     private final long shardsMillis;
     private final WriteBlocks.Builder writes = new WriteBlocks.Builder();
     private final List<OpenWrite> owners = new ArrayList<>();
-    private int format = Formats.FIRST;
 
     /** Starts a record that has room for a write. */
     NextRecord(Wal wal, Ready first) {
@@ -167,8 +166,7 @@ final class LogAppender {
     }
 
     boolean reserve(Ready next) {
-      return lane.blocks()
-          && !owners.isEmpty()
+      return !owners.isEmpty()
           && lane.equals(next.lane())
           && writes.reserve(next.write(), next.stamp());
     }
@@ -192,12 +190,6 @@ final class LogAppender {
       }
       owners.add(ready.owner());
       writes.add(write, ready.stamp());
-      if (ready.stamp().getWriteHash() != 0) {
-        format = Math.max(format, Formats.CLIENT_HEADERS);
-      }
-      if (TagConditions.any(write)) {
-        format = Math.max(format, Formats.TAG_CONDITIONS);
-      }
     }
 
     private void checkAcceptUntil(Ready ready) {
@@ -223,14 +215,14 @@ final class LogAppender {
       }
       LogRecord.Builder record =
           LogRecord.newBuilder()
-              .setFormatVersion(format)
+              .setFormatVersion(Formats.OLDEST_RUNNING)
               .setNamespaceId(lane.rules().getNamespaceId())
               .setRulesVersion(lane.rules().getVersion())
               .setWriterTimeMs(now);
       if (lane.announcing()) {
         record
             .setNamespaceRules(lane.rules())
-            .setFormatVersion(Math.max(format, Formats.neededBy(lane.rules())));
+            .setFormatVersion(Math.max(Formats.OLDEST_RUNNING, Formats.neededBy(lane.rules())));
         metrics.rulesAnnounced();
       }
       handOver(wal, lane, writes.setBody(record).build(), owners);

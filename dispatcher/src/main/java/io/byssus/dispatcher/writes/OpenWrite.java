@@ -134,7 +134,6 @@ final class OpenWrite implements ShardWriter.Opening {
         stamped = stamp;
       }
       lane = lanes.lane(entry, pending.getPartitionKey());
-      pending = TagConditions.inFormat(lanes.format(), pending);
       if (stamped == null) {
         requestStamp(pending, lanes);
         return;

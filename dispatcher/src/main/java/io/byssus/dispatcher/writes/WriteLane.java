@@ -19,5 +19,4 @@ record WriteLane(
     int incarnation,
     NamespaceRules rules,
     boolean announcing,
-    boolean blocks,
     DispatcherMetrics.Shard meters) {}

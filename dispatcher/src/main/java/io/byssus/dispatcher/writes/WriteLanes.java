@@ -60,11 +60,6 @@ final class WriteLanes {
     collected.clear();
   }
 
-  /** The cluster's format; call it after {@link #lane}. */
-  int format() {
-    return image.format();
-  }
-
   /**
    * Whether stamps may be numbered for the shards before a split; call it after {@link #lane}. See
    * decision 0064.

@@ -6,7 +6,6 @@ import io.byssus.dispatcher.calls.DispatcherMetrics;
 import io.byssus.dispatcher.calls.NamespaceResolver;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
-import io.byssus.model.Formats;
 import io.byssus.model.ShardHash;
 import io.byssus.proto.internal.v1.Cluster;
 import io.byssus.proto.internal.v1.NamespaceEntry;
@@ -75,8 +74,7 @@ final class WriteRouter {
     }
     int incarnation = assignment.getIncarnation();
     boolean announcing = announcer.mustAnnounce(shard, incarnation, rules);
-    return new WriteLane(
-        shard, incarnation, rules, announcing, image.format() >= Formats.WRITE_BLOCKS, meters);
+    return new WriteLane(shard, incarnation, rules, announcing, meters);
   }
 
   static int shard(NamespaceRules rules, ByteString partitionKey, int shardCount) {

@@ -12,7 +12,6 @@ import io.byssus.model.Formats;
 import io.byssus.model.Position;
 import io.byssus.model.StampTimes;
 import io.byssus.model.WriteBlocks;
-import io.byssus.proto.admin.v1.Quota;
 import io.byssus.proto.kv.v1.MultiWriteRequest;
 import io.byssus.proto.kv.v1.StreamedWrite;
 import io.byssus.proto.kv.v1.WriteEntry;
@@ -32,8 +31,7 @@ class BlockWritesTest extends StreamScenario {
   private long number;
 
   @BeforeEach
-  void raiseFormat() {
-    image = image(Quota.getDefaultInstance(), Formats.WRITE_BLOCKS);
+  void openMultiWrite() {
     multi = new MultiWriteStream(parts, caller, gone -> {});
     deferred = new ArrayList<>();
   }
@@ -42,7 +40,7 @@ class BlockWritesTest extends StreamScenario {
   void replicasCanReadEveryRecord() {
     for (LogRecord record : log.records) {
       assertInstanceOf(DecodedRecord.Readable.class, LogRecordCodec.decode(record.toByteArray()));
-      assertEquals(Formats.neededBy(record), record.getFormatVersion());
+      assertEquals(Formats.OLDEST_RUNNING, record.getFormatVersion());
       assertEquals(WriteBlocks.count(record), WriteBlocks.weight(record.toByteArray()));
     }
   }
@@ -66,13 +64,6 @@ class BlockWritesTest extends StreamScenario {
     send(entry(1, write("b")));
     assertEquals(List.of("a", "b"), logged());
     assertTrue(log.records.stream().allMatch(LogRecord::hasWrite));
-  }
-
-  @Test
-  void earlierFormatsGetNoBlocks() {
-    image = image(Quota.getDefaultInstance(), Formats.WRITE_BLOCKS - 1);
-    send(entry(1, write("a"), write("b")));
-    assertEquals(List.of("a", "b"), logged());
   }
 
   @Test

@@ -11,7 +11,6 @@ import io.byssus.dispatcher.calls.DispatcherMetrics;
 import io.byssus.dispatcher.calls.NamespaceResolver;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
-import io.byssus.model.Formats;
 import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.proto.admin.v1.Quota;
 import io.byssus.proto.internal.v1.ClusterMap;
@@ -171,15 +170,10 @@ abstract class StreamScenario {
   }
 
   static ClusterImage image(Quota quota) {
-    return image(quota, Formats.FIRST);
-  }
-
-  static ClusterImage image(Quota quota, int format) {
     ClusterMap.Builder map =
         ClusterMap.newBuilder()
             .setRevision(1)
-            .setCluster(
-                TestCluster.cluster().toBuilder().setShardCount(SHARDS).setLogFormatVersion(format))
+            .setCluster(TestCluster.cluster().toBuilder().setShardCount(SHARDS))
             .addNamespaces(
                 NamespaceEntry.newBuilder()
                     .setQuota(quota)

@@ -7,9 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.byssus.fakes.SingleWrites;
 import io.byssus.model.ErrorCode;
-import io.byssus.model.Formats;
 import io.byssus.model.WriteBlocks;
-import io.byssus.proto.admin.v1.Quota;
 import io.byssus.proto.kv.v1.WriteResult;
 import io.byssus.proto.log.v1.LogRecord;
 import io.byssus.testkit.RandomRuns;
@@ -41,7 +39,6 @@ class StreamWritesModelTest extends StreamScenario {
   }
 
   private void interleave(Random random) {
-    image = image(Quota.getDefaultInstance(), random.nextInt(4) == 0 ? 4 : Formats.WRITE_BLOCKS);
     deferred = new ArrayList<>();
     int sent = 0;
     for (int step = 0; step < 400; step++) {

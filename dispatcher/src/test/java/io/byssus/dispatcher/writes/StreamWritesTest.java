@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.byssus.clustermap.writes.ShardWriter;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.Limits;
+import io.byssus.model.WriteBlocks;
 import io.byssus.proto.admin.v1.Quota;
 import io.byssus.proto.kv.v1.WriteError;
 import io.byssus.proto.kv.v1.WriteStreamOpen;
@@ -20,7 +21,8 @@ import org.junit.jupiter.api.Test;
 class StreamWritesTest extends StreamScenario {
   @Test
   void afterAWriteOfUnknownFateTheNextOfItsRecordWaitsUntilNoStampCanLetThatOneApply() {
-    take(put(1, "p", "other", "1"), put(2, "p", "a", "lost"), put(3, "p", "a", "next"));
+    take(put(1, "p", "other", "1"));
+    take(put(2, "p", "a", "lost"), put(3, "p", "a", "next"));
     assertEquals(2, log.records.size(), "the third waits for the second");
     log.fail(1, ErrorCode.INDETERMINATE);
     assertEquals(ErrorCode.INDETERMINATE.name(), result(2).getError().getReason());
@@ -39,7 +41,8 @@ class StreamWritesTest extends StreamScenario {
 
   @Test
   void afterAWriteThatIsCertainlyNotInTheLogTheNextGoesAtOnce() {
-    take(put(1, "p", "other", "1"), put(2, "p", "a", "no"), put(3, "p", "a", "next"));
+    take(put(1, "p", "other", "1"));
+    take(put(2, "p", "a", "no"), put(3, "p", "a", "next"));
     log.fail(1, ErrorCode.LOG_UNAVAILABLE);
     assertEquals(3, log.records.size());
   }
@@ -70,8 +73,8 @@ class StreamWritesTest extends StreamScenario {
   @Test
   void resultsThatTheCallerDoesNotTakeComeTogetherWhenItDoes() {
     caller.ready = false;
-    take(put(1, "p", "a", "1"), put(2, "q", "b", "2"), put(3, "r", "c", "3"));
     for (int i = 0; i < 3; i++) {
+      take(put(i + 1, "p" + i, "a", "1"));
       log.answer(i);
     }
     assertEquals(0, caller.messages.size());
@@ -181,13 +184,13 @@ class StreamWritesTest extends StreamScenario {
       first.addWrites(put(i, "p" + i, "a", "small"));
     }
     stream.onNext(first.build());
-    assertEquals(13, log.records.size());
+    assertEquals(13, log.records.stream().mapToInt(WriteBlocks::count).sum());
     stream.onNext(WriteStreamRequest.newBuilder().addWrites(put(14, "p", "a", "1")).build());
     WriteError refusal = result(14).getError();
     assertEquals(ErrorCode.OVERLOADED.name(), refusal.getReason());
     assertTrue(refusal.getRetryAfterMs() >= 1_500, refusal.toString());
     nanos.addAndGet(60_000_000_000L);
     stream.onNext(WriteStreamRequest.newBuilder().addWrites(put(15, "p", "a", "1")).build());
-    assertEquals(14, log.records.size());
+    assertEquals(14, log.records.stream().mapToInt(WriteBlocks::count).sum());
   }
 }

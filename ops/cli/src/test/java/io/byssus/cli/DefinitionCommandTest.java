@@ -256,6 +256,9 @@ class DefinitionCommandTest {
         PartStatus.newBuilder()
             .setPart("capture")
             .setError("access denied")
+            .setRole(PartStatus.Role.CAPTURE)
+            .setState(PartStatus.State.FAILING)
+            .setReason(PartStatus.Reason.TASK_FAILED)
             .addWarnings("beware")
             .build());
     run(0, "describe cs shop");

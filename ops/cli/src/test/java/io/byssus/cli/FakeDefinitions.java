@@ -222,6 +222,9 @@ final class FakeDefinitions extends DefinitionServiceImplBase {
         .addStatusBuilder()
         .addPartsBuilder()
         .setPart("stopped")
+        .setRole(PartStatus.Role.NOTICE)
+        .setState(PartStatus.State.FAILING)
+        .setReason(PartStatus.Reason.NOT_RUNNING)
         .setError(reason);
     definitions.put(key, changed.build());
   }

@@ -3,6 +3,8 @@ package io.byssus.cli;
 import com.google.protobuf.ByteString;
 import io.byssus.proto.signals.v1.ForgetUsersRequest;
 import io.byssus.proto.signals.v1.ForgetUsersResponse;
+import io.byssus.proto.signals.v1.GetCurrentRequest;
+import io.byssus.proto.signals.v1.GetCurrentResponse;
 import io.byssus.proto.signals.v1.GetValuesRequest;
 import io.byssus.proto.signals.v1.GetValuesResponse;
 import io.byssus.proto.signals.v1.ListMembersRequest;
@@ -59,7 +61,18 @@ final class FakeSignals extends SignalServiceImplBase {
     caller.onCompleted();
   }
 
-  /** GetCurrent is not implemented, as in a dispatcher of an earlier release. */
+  @Override
+  public void getCurrent(GetCurrentRequest request, StreamObserver<GetCurrentResponse> caller) {
+    GetCurrentResponse.Builder response = GetCurrentResponse.newBuilder();
+    response
+        .addResultsBuilder()
+        .setUser(request.getUsers(0))
+        .addResultsBuilder()
+        .setValue("{\"count\":1}");
+    caller.onNext(response.build());
+    caller.onCompleted();
+  }
+
   @Override
   public void query(QueryRequest request, StreamObserver<QueryResponse> caller) {
     QueryResponse.Builder response = QueryResponse.newBuilder();

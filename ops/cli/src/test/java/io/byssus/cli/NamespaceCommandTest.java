@@ -73,15 +73,6 @@ class NamespaceCommandTest {
     assertEquals(Consistency.EVENTUAL, readLevel("any"));
   }
 
-  @Test
-  void deleteNowDeletesNothingBeforeTheFormatIsRaised() {
-    command.expect(0, dispatcher.address(), "admin", "init", "--name", "shop");
-    run(0, "create places");
-    run(6, "delete places --now --yes");
-    assertTrue(command.errors().contains("nothing was deleted"), command.errors());
-    run(0, "describe places");
-  }
-
   private Consistency readLevel(String name) {
     return dispatcher.namespaces.spec(name).getReadDefaults().getConsistency();
   }
@@ -168,14 +159,6 @@ class NamespaceCommandTest {
   void aWrongNameIsCalledWhatTheCommandCallsIt() {
     run(2, "create Places");
     assertTrue(command.errors().startsWith("byssus: NAME must be a letter a-z"), command::errors);
-  }
-
-  @Test
-  void aDispatcherThatCannotFinishAnUpgradeIsToBeUpgraded() {
-    command.expect(6, dispatcher.address(), "admin", "finish-upgrade");
-    assertTrue(
-        command.errors().contains("runs an older release; upgrade every dispatcher first"),
-        command::errors);
   }
 
   @Test

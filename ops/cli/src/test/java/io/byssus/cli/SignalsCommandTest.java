@@ -98,7 +98,7 @@ class SignalsCommandTest {
   }
 
   @Test
-  void aSessionIsReadFromADispatcherOfAnEarlierRelease() {
+  void aSessionIsPrintedWithItsStart() {
     expect(ExitCodes.OK, "signals", "session", "visits", "ada");
     assertEquals("{\"start\":\"1970-01-01T00:00:00Z\",\"count\":1}", command.text().strip());
   }

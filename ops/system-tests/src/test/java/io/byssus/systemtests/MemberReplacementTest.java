@@ -114,22 +114,16 @@ final class MemberReplacementTest {
             String lost = members.get(0);
             processes.destroy(lost);
             processes.configure(lost, Map.of("join", true));
-            for (String node : processes.nodes().stream().sorted().toList()) {
-              if (!node.equals("kafka")) {
-                processes.process(node).stop(TIMEOUT);
-                processes.runFrom(node, TestJvm.classPath());
-                processes.setEmbedded(node, !members.contains(node));
-                processes.start(node);
-                if (!node.equals(lost)) {
-                  processes.awaitServing(node, TIMEOUT);
-                }
-              }
+            List<String> nodes =
+                processes.nodes().stream().filter(node -> !node.equals("kafka")).sorted().toList();
+            nodes.forEach(node -> processes.process(node).stop(TIMEOUT));
+            for (String node : nodes) {
+              processes.runFrom(node, TestJvm.classPath());
+              processes.setEmbedded(node, !members.contains(node));
+              processes.start(node);
             }
-            var refused =
-                assertThrows(ByssusClientException.class, () -> admin.members().remove(lost));
-            assertTrue(refused.getMessage().contains("finish-upgrade"), refused.getMessage());
-            retry(() -> admin.admin().finishUpgrade());
-
+            processes.awaitServing(
+                nodes.stream().filter(node -> !node.equals(lost)).toList(), TIMEOUT);
             remove(lost, () -> null);
             retry(() -> admin.members().add(processes.address(lost)));
             members.add(lost);

@@ -26,7 +26,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class DefinitionsTest {
@@ -114,27 +113,6 @@ class DefinitionsTest {
     assertProblems(
         source.formatted("é".repeat(32)),
         "8:18 spec.postgresql.publication: must be a name of 1 to 63 bytes");
-  }
-
-  @Test
-  void theSettingsThatAnEarlierReplayerWouldIgnoreNeedClusterFormat4() {
-    String newer =
-        """
-        apiVersion: byssus/v1
-        kind: ChangeSource
-        metadata: {name: shop}
-        spec:
-          postgresql: {address: "db:5432", database: a, user: b, passwordFile: c, publication: own}
-          tables: [public.*]
-          exclude: [public.logs]
-          snapshotRowsPerSecond: 5
-        """;
-    assertEquals(
-        List.of(Map.of(), Map.of("exclude", 4, "publication", 4, "snapshotRowsPerSecond", 4)),
-        Stream.of(SOURCE, newer)
-            .map(yaml -> Definitions.readStored(yaml, ChangeSourceSpec.KIND))
-            .map(ChangeSourceSpec.KIND::settingFormats)
-            .toList());
   }
 
   @Test

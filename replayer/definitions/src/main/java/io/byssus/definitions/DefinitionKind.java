@@ -69,7 +69,7 @@ public interface DefinitionKind<T> {
   }
 
   /**
-   * The settings of a spec that an earlier release cannot read, each with the cluster format from
+   * The settings of a spec that the previous release cannot read, each with the cluster format from
    * which it may be applied.
    */
   default Map<String, Integer> settingFormats(T spec) {

@@ -141,7 +141,7 @@ final class DefinitionLoop implements AutoCloseable {
       return;
     }
     String name = cluster.get().getName();
-    parts.placement().follow(listing.generations(), map.format());
+    parts.placement().follow(listing.generations());
     parts
         .generations()
         .follow(

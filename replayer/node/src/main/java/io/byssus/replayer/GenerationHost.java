@@ -3,7 +3,6 @@ package io.byssus.replayer;
 import io.byssus.clustermap.Lineage;
 import io.byssus.clustermap.Threads;
 import io.byssus.definitions.family.ReplayerContext;
-import io.byssus.model.Formats;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.replayer.connect.WantedConnectors;
@@ -100,12 +99,7 @@ final class GenerationHost implements AutoCloseable {
     shared.guard().follow(generations.stream().map(ReadGeneration::generation).toList());
     var surroundings =
         new HostedGeneration.Surroundings(
-            context,
-            this::hasNoConnectors,
-            shared.lineage(),
-            shared.settle(),
-            () -> shared.format().getAsInt() >= Formats.PLACEMENT,
-            threads);
+            context, this::hasNoConnectors, shared.lineage(), shared.settle(), threads);
     Set<Integer> numbers = new HashSet<>();
     for (ReadGeneration generation : generations) {
       numbers.add(generation.number());

@@ -67,7 +67,6 @@ final class HostedGeneration {
    * @param lineage the cluster's current lineage
    * @param settle how long after the first removal of a generation it is removed again: by then
    *     every other replayer has heard of it, and writes nothing more
-   * @param maySleep whether the cluster's format permits sleep
    * @param threads where steps are done
    */
   record Surroundings(
@@ -75,7 +74,6 @@ final class HostedGeneration {
       Predicate<ReadGeneration> connectorsGone,
       Supplier<Lineage> lineage,
       Duration settle,
-      Supplier<Boolean> maySleep,
       Executor threads) {}
 
   @FunctionalInterface
@@ -165,7 +163,7 @@ final class HostedGeneration {
     // A clone has the original's id, and possibly its Kafka, so even a reader would disturb it.
     boolean active = !ended && !lineage.fenced() && hosting != Hosting.NONE;
     boolean runs = active && read.runs() && guard.mayRun();
-    boolean sleeps = runs && read.canSleep() && surroundings.maySleep().get();
+    boolean sleeps = runs && read.canSleep();
     queued = false;
     if (read.generation().paused() && sleep.isAsleep()) {
       reporter.pausing(sleep.report(Optional.empty()));

@@ -1,6 +1,5 @@
 package io.byssus.replayer;
 
-import io.byssus.model.Formats;
 import io.byssus.proto.internal.v1.GenerationPlacement;
 import io.byssus.proto.internal.v1.HeartbeatRequest;
 import io.byssus.proto.internal.v1.HeartbeatResponse;
@@ -45,18 +44,14 @@ final class LocalPlacement {
     return generation.family().isPresent() && !generation.settings().runsInConnect();
   }
 
-  /** Takes all generations, and the cluster's format. */
-  synchronized void follow(List<ReadGeneration> generations, int format) {
+  /** Takes all generations. */
+  synchronized void follow(List<ReadGeneration> generations) {
     eligible =
         generations.stream()
             .filter(one -> isPlacedByLeader(one) && isEligible(one))
             .map(ReadGeneration::number)
             .toList();
-    if (format < Formats.PLACEMENT) {
-      // The leader continues from this placement when the upgrade is finished.
-      placed = new HashMap<>();
-      eligible.forEach(number -> placed.put(number, Hosting.PRIMARY));
-    } else if (!withState.isEmpty()) {
+    if (!withState.isEmpty()) {
       // The leader returns these generations to this replayer, which spares copying their state.
       placed = new HashMap<>();
       generations.stream()

@@ -1,5 +1,6 @@
 package io.byssus.replayer;
 
+import io.byssus.model.Formats;
 import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.proto.definitions.v1.GenerationState;
@@ -86,7 +87,11 @@ final class FakeControlPlane implements AutoCloseable {
               .build();
       ClusterMap map =
           ClusterMap.newBuilder()
-              .setCluster(Cluster.newBuilder().setClusterId("id").setName("test"))
+              .setCluster(
+                  Cluster.newBuilder()
+                      .setLogFormatVersion(Formats.OLDEST_RUNNING)
+                      .setClusterId("id")
+                      .setName("test"))
               .addNodes(dispatcher)
               .build();
       caller.onNext(WatchResponse.newBuilder().setRevision(1).setMap(map).build());

@@ -60,10 +60,7 @@ public final class SignalsFamily implements TableFamily {
                     context::clusterName,
                     context.controlPlane(),
                     new ForgetRequestWriter(
-                        context.kafka(),
-                        context::clusterName,
-                        () -> context.map().get().format(),
-                        Clock.systemUTC()))));
+                        context.kafka(), context::clusterName, Clock.systemUTC()))));
   }
 
   @Override

@@ -17,22 +17,14 @@ import java.util.Optional;
  * @param tables which of the source's tables: {@code DATABASE.TABLE}, in which * stands for any
  *     characters; empty: all
  * @param target where to
- * @param namesKind whether {@code from} was written as KIND/NAME, which earlier releases cannot
- *     read. Specs that differ only in this are equal
  */
-public record SinkSpec(
-    DefinitionName from, List<String> tables, TargetSpec target, boolean namesKind)
+public record SinkSpec(DefinitionName from, List<String> tables, TargetSpec target)
     implements DerivedTable {
   /** The kind of definitions whose documents can be carried. */
   public static final String VIEW = TableInput.VIEW;
 
   public SinkSpec {
     tables = List.copyOf(tables);
-  }
-
-  /** A spec whose text does not name the kind of its input. */
-  public SinkSpec(DefinitionName from, List<String> tables, TargetSpec target) {
-    this(from, tables, target, false);
   }
 
   @Override

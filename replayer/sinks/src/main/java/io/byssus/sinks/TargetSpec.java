@@ -13,7 +13,6 @@ import io.byssus.tables.TableName;
 import io.byssus.tables.flow.FlowContext;
 import io.byssus.tables.flow.GenerationFlow;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -44,9 +43,6 @@ public interface TargetSpec {
    * another address lacks the rows.
    */
   Optional<ConnectionSettings> connection();
-
-  /** See {@link DefinitionKind#settingFormats}. A new target lists its own block here. */
-  Map<String, Integer> settingFormats();
 
   /** See {@link DefinitionKind#conflicts}. The running generation may have any target. */
   List<String> conflicts(TargetSpec running);

@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -212,17 +211,9 @@ public record ChangeSourceSpec(
 
     @Override
     public Map<String, Integer> settingFormats(ChangeSourceSpec spec) {
-      Map<String, Integer> formats = new TreeMap<>(spec.origin().settingFormats());
-      if (!spec.excluded().isEmpty()) {
-        formats.put("exclude", 4);
-      }
-      if (spec.snapshotRowsPerSecond() > 0) {
-        formats.put("snapshotRowsPerSecond", 4);
-      }
-      if (!spec.optionalColumns().isEmpty()) {
-        formats.put("optionalColumns", Formats.OPTIONAL_COLUMNS);
-      }
-      return formats;
+      return spec.optionalColumns().isEmpty()
+          ? Map.of()
+          : Map.of("optionalColumns", Formats.OPTIONAL_COLUMNS);
     }
 
     @Override

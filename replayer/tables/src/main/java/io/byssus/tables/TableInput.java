@@ -26,9 +26,6 @@ public record TableInput(DefinitionName from, TableName table) {
   /** The kinds whose results are tables. Their specs implement {@link DerivedTable}. */
   public static final List<String> KINDS = TableKind.derived();
 
-  /** The cluster format from which a definition may name a table as {@code KIND/NAME}. */
-  public static final int FORMAT = 4;
-
   /** A table of a change source. */
   public static TableInput captured(String source, TableName table) {
     return new TableInput(new DefinitionName(ChangeTopics.SOURCE_KIND, source), table);

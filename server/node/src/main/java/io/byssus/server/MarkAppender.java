@@ -58,7 +58,7 @@ final class MarkAppender {
         shard,
         digests,
         LogRecord.newBuilder()
-            .setFormatVersion(Formats.POOLS)
+            .setFormatVersion(Formats.OLDEST_RUNNING)
             .setDigest(Digest.newBuilder().setId(id)));
   }
 

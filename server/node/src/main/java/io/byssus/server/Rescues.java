@@ -2,7 +2,6 @@ package io.byssus.server;
 
 import com.google.common.base.Throwables;
 import io.byssus.clustermap.ClusterImage;
-import io.byssus.model.Formats;
 import io.byssus.storage.NodeStorage;
 import io.byssus.storage.ShardCopy;
 import io.byssus.storage.ShardIdentity;
@@ -71,9 +70,8 @@ final class Rescues {
     return reserve;
   }
 
-  /** An earlier release would ignore the marks of a rescue. */
   private static Set<Integer> doomed(ClusterImage map) {
-    return map.format() >= Formats.PURGES ? Set.copyOf(map.namespacesToDrop()) : Set.of();
+    return Set.copyOf(map.namespacesToDrop());
   }
 
   private Path directory(int shard) {

@@ -4,7 +4,6 @@ import io.byssus.clustermap.Backoff;
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.clustermap.ControlPlaneClient;
 import io.byssus.model.ByssusException;
-import io.byssus.model.Formats;
 import io.byssus.model.Position;
 import io.byssus.proto.admin.v1.ReplicaState;
 import io.byssus.proto.internal.v1.ControlPlaneServiceGrpc;
@@ -135,7 +134,7 @@ final class SnapshotInstaller implements AutoCloseable {
   /** Whether an empty replica may find a snapshot. A cluster without namespaces has no data. */
   boolean mayHelp(ClusterImage map) {
     return map.cluster().orElseThrow().getIncarnation() > 1
-        || (store.isPresent() && map.format() >= Formats.SNAPSHOTS && !map.namespaces().isEmpty());
+        || (store.isPresent() && !map.namespaces().isEmpty());
   }
 
   /** Looks for data for a replica. The methods that take a replica are for the host's thread. */

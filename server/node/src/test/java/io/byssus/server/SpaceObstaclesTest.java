@@ -7,11 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.byssus.model.Formats;
 import io.byssus.proto.admin.v1.NamespaceState;
 import io.byssus.proto.admin.v1.ReplicaState;
 import io.byssus.proto.admin.v1.ServerSpace;
-import io.byssus.proto.internal.v1.MapChange;
 import io.byssus.proto.log.v1.Operation;
 import io.byssus.storage.ShardDump;
 import io.byssus.testkit.SmallDisk;
@@ -132,8 +130,6 @@ final class SpaceObstaclesTest {
     awaitEnd();
     await(space -> space.getReserveBytes() >= DiskReserve.MIN_BYTES);
     disk.fill();
-    var cluster = shard.map.cluster().orElseThrow().toBuilder().setLogFormatVersion(Formats.PURGES);
-    shard.map = shard.map.with(9, List.of(MapChange.newBuilder().setCluster(cluster).build()));
     shard.tellNamespace(ANOTHER_NAMESPACE, NamespaceState.DROPPING);
     put(ANOTHER_NAMESPACE, 1);
     Replica replica = shard.host.replica(0);

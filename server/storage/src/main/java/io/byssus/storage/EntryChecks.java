@@ -1,6 +1,5 @@
 package io.byssus.storage;
 
-import io.byssus.model.Formats;
 import io.byssus.proto.log.v1.IncarnationStart;
 import io.byssus.proto.log.v1.LogRecord;
 import io.byssus.wal.DecodedRecord;
@@ -10,6 +9,9 @@ import io.byssus.wal.ReplayHaltedException;
 
 /** The checks that halt a shard before an entry that cannot follow its state. */
 final class EntryChecks {
+  /** From this format, a later incarnation of the log continues from a snapshot. */
+  private static final int FORMAT_OF_ORIGINS = 3;
+
   private EntryChecks() {}
 
   static void checkFollows(LogEntry entry, long nextOffset, int leaderEpoch) {
@@ -48,7 +50,7 @@ final class EntryChecks {
           "the log belongs to cluster " + start.getClusterId() + ", not " + identity.clusterId());
     }
     boolean fromOrigin =
-        record.getFormatVersion() >= Formats.SNAPSHOTS && start.getIncarnation() > 1;
+        record.getFormatVersion() >= FORMAT_OF_ORIGINS && start.getIncarnation() > 1;
     if (fromOrigin && incarnation != start.getIncarnation()) {
       throw new ReplayHaltedException(
           HaltReason.NEEDS_SNAPSHOT, "the log continues from a snapshot that this replica lacks");

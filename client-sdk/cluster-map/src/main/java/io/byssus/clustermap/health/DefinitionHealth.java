@@ -50,8 +50,7 @@ public final class DefinitionHealth {
   public static Optional<String> stopReason(Definition definition) {
     return definition.getGenerationsList().stream()
         .flatMap(generation -> generation.getStatusList().stream())
-        .flatMap(
-            status -> ReleasedParts.typed(definition.getKind(), status).getPartsList().stream())
+        .flatMap(status -> status.getPartsList().stream())
         .filter(part -> part.getReason() == PartStatus.Reason.NOT_RUNNING)
         .map(PartStatus::getError)
         .findFirst();

@@ -8,7 +8,6 @@ import io.byssus.clustermap.scans.PageTokens;
 import io.byssus.clustermap.scans.ScanSelection;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
-import io.byssus.model.Formats;
 import io.byssus.model.Position;
 import io.byssus.proto.internal.v1.NamespaceEntry;
 import io.byssus.proto.internal.v1.PageToken;
@@ -194,15 +193,9 @@ final class PagePlanner {
    * id selects no other namespace, because permissions are checked on the name.
    */
   private boolean wasServedLike(NamespaceEntry entry, NamespaceEntry served) {
-    if (!ClusterImage.isActive(entry)) {
-      return false;
-    }
-    if (!entry.getServedAs().isEmpty() || !entry.getWasServedAs().isEmpty()) {
-      return ClusterImage.publicName(entry).equals(served.getServedAs());
-    }
-    return map.get().format() < Formats.ACCESS_CONTROL
-        && GenerationNames.differOnlyInNumber(
-            entry.getRules().getName(), served.getRules().getName());
+    return ClusterImage.isActive(entry)
+        && !(entry.getServedAs().isEmpty() && entry.getWasServedAs().isEmpty())
+        && ClusterImage.publicName(entry).equals(served.getServedAs());
   }
 
   /** The same for many scans: all are read from the namespace of the first that goes on. */

@@ -46,7 +46,6 @@ public final class ServerChannels implements ServerCalls, AutoCloseable {
   private final List<ClientInterceptor> interceptors;
   private final Map<Place, Connection> connections = new ConcurrentHashMap<>();
   private volatile Map<String, String> addresses = Map.of();
-  private volatile boolean streamsScans;
   private volatile int servers;
   private volatile boolean closed;
 
@@ -134,9 +133,7 @@ public final class ServerChannels implements ServerCalls, AutoCloseable {
       return (CompletableFuture<A>)
           connection(replica.address(), false).gets.ask(get, timeoutNanos, requestId.get());
     }
-    if (streamsScans
-        && question instanceof ShardMultiScanRequest scan
-        && ShortScans.isShort(scan)) {
+    if (question instanceof ShardMultiScanRequest scan && ShortScans.isShort(scan)) {
       return (CompletableFuture<A>)
           connection(replica.address(), false).gets.ask(scan, timeoutNanos, requestId.get());
     }
@@ -194,7 +191,6 @@ public final class ServerChannels implements ServerCalls, AutoCloseable {
   /** Closes connections to addresses that no node has any more; calls on them fail. */
   public void follow(ClusterImage map) {
     servers = (int) map.nodes().stream().filter(node -> node.getRole() == NodeRole.SERVER).count();
-    streamsScans = map.format() >= ShortScans.FORMAT;
     addresses = map.nodes().stream().collect(Collectors.toMap(Node::getNodeId, Node::getAddress));
     Set<String> wanted = Set.copyOf(addresses.values());
     closeIf(address -> !wanted.contains(address));

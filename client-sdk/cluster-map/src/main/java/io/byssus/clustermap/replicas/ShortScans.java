@@ -4,8 +4,6 @@ import io.byssus.proto.internal.v1.ShardMultiScanRequest;
 
 /** The scans that share the stream of point reads, because a call would cost more than the scan. */
 public final class ShortScans {
-  /** The first cluster format in which every server accepts them. */
-  static final int FORMAT = 4;
 
   /** Longer pages would delay the point reads behind them. */
   public static final int MAX_RECORDS = 32;

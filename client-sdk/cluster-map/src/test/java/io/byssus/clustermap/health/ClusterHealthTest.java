@@ -26,6 +26,7 @@ import io.byssus.proto.admin.v1.TopicReport;
 import io.byssus.proto.definitions.v1.Definition;
 import io.byssus.proto.definitions.v1.GenerationProblemKind;
 import io.byssus.proto.definitions.v1.GenerationState;
+import io.byssus.proto.definitions.v1.PartStatus;
 import io.grpc.MethodDescriptor;
 import java.util.ArrayList;
 import java.util.List;
@@ -133,6 +134,7 @@ class ClusterHealthTest {
           .addStatusBuilder()
           .addPartsBuilder()
           .setPart(DefinitionHealth.STOPPED_PART)
+          .setReason(PartStatus.Reason.NOT_RUNNING)
           .setError("it waits for a replayer");
       definitions.add(stopped.build());
     }

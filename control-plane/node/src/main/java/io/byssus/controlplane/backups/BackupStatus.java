@@ -5,7 +5,6 @@ import io.byssus.controlplane.leader.ShardProblems;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.DefinitionRecovery;
 import io.byssus.controlplane.state.FloorPlanner.Hold;
-import io.byssus.model.Formats;
 import io.byssus.proto.admin.v1.Backup;
 import io.byssus.proto.admin.v1.BackupFinding;
 import io.byssus.proto.admin.v1.GetBackupStatusResponse;
@@ -57,14 +56,6 @@ final class BackupStatus {
   GetBackupStatusResponse withStore(
       ObjectStore store, StoreWork work, LogTrimmer trimmer, long nowMs) {
     status.setStoreUrl(store.url());
-    if (state.format() < Formats.SNAPSHOTS) {
-      add(
-          "upgrade-not-finished",
-          "nothing is backed up or trimmed until the upgrade is finished; run 'byssus admin"
-              + " finish-upgrade' when every process runs the new release",
-          false);
-      return status.build();
-    }
     Optional<StoredBackup> last = state.catalog().lastStored();
     BackupStore backups = new BackupStore(store, state.image().clusterId());
     StoreHealth health = work.health();

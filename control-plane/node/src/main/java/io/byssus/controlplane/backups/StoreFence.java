@@ -3,7 +3,6 @@ package io.byssus.controlplane.backups;
 import io.byssus.clustermap.Lineage;
 import io.byssus.controlplane.leader.LeaderTerm;
 import io.byssus.controlplane.state.ControlPlaneState;
-import io.byssus.model.Formats;
 import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.proto.internal.v1.LineageCommand;
 import io.byssus.proto.internal.v1.StoreClaim;
@@ -49,7 +48,6 @@ final class StoreFence implements StoreGuard {
   private final long token = new SecureRandom().nextLong();
   private final long startNanos;
   private volatile Name confirmed = NONE;
-  private volatile boolean rivalBeforeUpgrade;
   private volatile boolean listedWithoutRival;
   private volatile Optional<String> obstacle = Optional.empty();
   private long confirmedNanos;
@@ -82,7 +80,6 @@ final class StoreFence implements StoreGuard {
   boolean mayBeClone(ControlPlaneState state) {
     return !listedWithoutRival
         && StoreWork.isReady(state)
-        && state.format() >= Formats.CLAIMS
         && reason(state).isEmpty()
         && !hasPassed(period.multipliedBy(FENCING_PERIODS), startNanos);
   }
@@ -94,19 +91,16 @@ final class StoreFence implements StoreGuard {
 
   /** Why the cluster is fenced, and the next step; empty if it is not. */
   Optional<String> reason(ControlPlaneState state) {
-    if (!Lineage.of(state.image()).fenced() && !rivalBeforeUpgrade) {
+    if (!Lineage.of(state.image()).fenced()) {
       return Optional.empty();
     }
     return Optional.of(
         ("the cluster is fenced, because another cluster has claimed %s. Either one of them was"
-                + " started from a copy of the other's data, or the other has taken over. This one"
-                + " %stakes no backups, deletes nothing in the store and does not trim the log;"
-                + " stop it, or stop the other cluster for good and run %s'byssus admin take-over'")
-            .formatted(
-                claims(state).folderUrl(),
-                // Replayers follow only a fence that is in the cluster map.
-                Lineage.of(state.image()).fenced() ? "has stopped all its definitions, " : "",
-                state.format() < Formats.CLAIMS ? "'byssus admin finish-upgrade' and " : ""));
+             + " started from a copy of the other's data, or the other has taken over. This one has"
+             + " stopped all its definitions, takes no backups, deletes nothing in the store and"
+             + " does not trim the log; stop it, or stop the other cluster for good and run 'byssus"
+             + " admin take-over'")
+            .formatted(claims(state).folderUrl()));
   }
 
   @Override
@@ -125,23 +119,12 @@ final class StoreFence implements StoreGuard {
     ClaimStore claims = claims(state);
     if (Lineage.of(state.image()).fenced()) {
       confirmed = NONE;
-      rivalBeforeUpgrade = false;
-    } else if (state.format() < Formats.CLAIMS) {
-      checkWithoutClaim(claims);
     } else if (own.getRecovered()) {
       watch(state, claims, beforeFirstClaim);
     } else if (own.getToken() != token || !Name.of(own).equals(confirmed)) {
       advance(state, claims, beforeFirstClaim);
     } else if (hasPassed(period, confirmedNanos)) {
       claim(claims, own.getSequence() + 1);
-    }
-  }
-
-  /** An earlier format cannot store a claim, but an upgraded copy of the cluster may have one. */
-  private void checkWithoutClaim(ClaimStore claims) throws IOException {
-    if (confirmed.equals(NONE) || hasPassed(period, confirmedNanos)) {
-      rivalBeforeUpgrade = !claims.list().isEmpty();
-      confirm(Name.of(StoreClaim.getDefaultInstance()));
     }
   }
 
@@ -160,7 +143,6 @@ final class StoreFence implements StoreGuard {
       claims.put(own);
     } else if (own.getToken() == token) {
       confirm(name);
-      rivalBeforeUpgrade = false;
       // The previous claim stays, so that a concurrent listing cannot miss both.
       health.deleteAll(
           "claims", listed.headSet(new Name(name.sequence() - 1, Long.MIN_VALUE)), claims::delete);

@@ -2,7 +2,6 @@ package io.byssus.controlplane.backups;
 
 import io.byssus.controlplane.namespaces.PartCollector;
 import io.byssus.controlplane.state.ControlPlaneState;
-import io.byssus.model.Formats;
 
 /**
  * The parts of a {@link BackupTask} that exist only with an object store. In a new term, the audit
@@ -22,10 +21,9 @@ record StoreWork(
     EarlierBackupList earlierList,
     PartCollector parts) {
 
-  /** Whether a cluster may take snapshots: older releases cannot read the catalog. */
+  /** Whether a cluster may take snapshots. */
   static boolean isReady(ControlPlaneState state) {
-    return state.format() >= Formats.SNAPSHOTS
-        && state.image().logReady()
+    return state.image().logReady()
         && state.image().shards().size() == state.image().cluster().orElseThrow().getShardCount();
   }
 }

@@ -54,4 +54,9 @@ public interface LeaderTask {
 
   /** Called once when the term has ended. A step may still be running. */
   default void close() {}
+
+  /** Whether its loops run while the format of a cluster is too low for anything else. */
+  default boolean runsBelowFloor() {
+    return false;
+  }
 }

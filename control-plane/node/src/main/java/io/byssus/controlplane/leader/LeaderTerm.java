@@ -1,5 +1,6 @@
 package io.byssus.controlplane.leader;
 
+import io.byssus.clustermap.FormatFloor;
 import io.byssus.controlplane.placement.NodeReports;
 import io.byssus.controlplane.raft.HaltSwitch;
 import io.byssus.controlplane.state.Changes;
@@ -88,7 +89,7 @@ public final class LeaderTerm {
                 .initialDelay(loop.initialDelay())
                 .interval(loop.interval())
                 .coalesceWakeUps()
-                .build(() -> step(loop, busy));
+                .build(() -> step(task, loop, busy));
         if (loops.putIfAbsent(loop.name(), thread) != null) {
           throw new IllegalArgumentException("two loops are named " + loop.name());
         }
@@ -97,7 +98,7 @@ public final class LeaderTerm {
     }
   }
 
-  private void step(LeaderTask.Loop loop, ConcurrentMap<String, ServiceLoop> busy)
+  private void step(LeaderTask task, LeaderTask.Loop loop, ConcurrentMap<String, ServiceLoop> busy)
       throws InterruptedException {
     ServiceLoop thread = loops.get(loop.name());
     if (busy.putIfAbsent(loop.name(), thread) != null) {
@@ -105,7 +106,7 @@ public final class LeaderTerm {
       return;
     }
     try {
-      if (isActive()) {
+      if (isActive() && (task.runsBelowFloor() || !FormatFloor.excludes(state().image()))) {
         loop.step().run(state());
       }
     } catch (ByssusException e) {

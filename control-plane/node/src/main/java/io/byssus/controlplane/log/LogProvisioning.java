@@ -5,7 +5,6 @@ import io.byssus.controlplane.leader.LeaderTerm;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
-import io.byssus.model.Formats;
 import io.byssus.proto.internal.v1.Cluster;
 import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.proto.internal.v1.LogReadyCommand;
@@ -103,11 +102,7 @@ public final class LogProvisioning implements LeaderTask {
       synchronized (provisioner) {
         ready.setLog(provisioner.provision(cluster));
       }
-      if (term.state().format() > Formats.FIRST) {
-        // In the first format, the cluster's settings cannot change during an attempt.
-        ready.setMadeFor(cluster);
-      }
-      term.submit(ControlCommand.newBuilder().setLogReady(ready));
+      term.submit(ControlCommand.newBuilder().setLogReady(ready.setMadeFor(cluster)));
       failure = Optional.empty();
       log.info("The log is ready: topic={}", LogTopics.wal(cluster));
     } catch (ByssusException e) {

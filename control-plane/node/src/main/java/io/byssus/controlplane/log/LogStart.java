@@ -156,10 +156,9 @@ final class LogStart {
   /** Begins the partitions that were never written; returns when all records are durable. */
   void beginEmpty(Map<TopicPartition, OffsetRange> ranges, Producer<byte[], byte[]> producer)
       throws ExecutionException, InterruptedException {
-    boolean fromOrigin = LogSwitch.incarnation(cluster) > 1;
     byte[] start =
         LogRecord.newBuilder()
-            .setFormatVersion(fromOrigin ? Formats.SNAPSHOTS : Formats.FIRST)
+            .setFormatVersion(Formats.OLDEST_RUNNING)
             .setWriterTimeMs(clock.millis())
             .setIncarnationStart(
                 IncarnationStart.newBuilder()

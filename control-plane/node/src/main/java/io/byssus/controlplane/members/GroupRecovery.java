@@ -2,6 +2,7 @@ package io.byssus.controlplane.members;
 
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.clustermap.ClusterMapWatcher;
+import io.byssus.clustermap.FormatFloor;
 import io.byssus.controlplane.raft.RaftGroup;
 import io.byssus.controlplane.raft.ReplicatedState;
 import io.byssus.controlplane.state.ControlPlaneState;
@@ -10,7 +11,6 @@ import io.byssus.controlplane.state.MemberRules;
 import io.byssus.controlplane.state.RecoveredState;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
-import io.byssus.model.Formats;
 import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.proto.internal.v1.BackupFile;
 import io.byssus.proto.internal.v1.ControlCommand;
@@ -35,7 +35,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -53,7 +52,6 @@ public final class GroupRecovery {
   private static final Duration MIN_WAIT = Duration.ofSeconds(5);
 
   private static final Duration MAX_WAIT = Duration.ofSeconds(60);
-  private static final Duration OUTDATED_TIMEOUT = Duration.ofSeconds(15);
   private static final Comparator<DescribeMemberResponse> BY_LOG =
       Comparator.comparingLong(DescribeMemberResponse::getLastLogTerm)
           .thenComparingLong(DescribeMemberResponse::getLastLogIndex);
@@ -69,7 +67,6 @@ public final class GroupRecovery {
   private Optional<RecoveredState> collected = Optional.empty();
   private final Set<String> offered = new HashSet<>();
   private final Set<String> heard = new HashSet<>();
-  private final Map<String, Long> outdated = new TreeMap<>();
   private OptionalLong firstOfferNanos = OptionalLong.empty();
 
   GroupRecovery(
@@ -153,7 +150,7 @@ public final class GroupRecovery {
   }
 
   /** Notes a heartbeat or a registration, which the member refuses during the recovery. */
-  public void heard(String nodeId, int highestFormat, long definitionsRevision) {
+  public void heard(String nodeId, long definitionsRevision) {
     if (state.recovery().isEmpty()) {
       return;
     }
@@ -161,11 +158,6 @@ public final class GroupRecovery {
       if (collected.isPresent()) {
         collected.get().sawDefinitions(definitionsRevision);
         heard.add(nodeId);
-        if (Formats.reported(highestFormat) < Formats.MEMBERS) {
-          outdated.put(nodeId, nanos.getAsLong());
-        } else {
-          outdated.remove(nodeId);
-        }
       }
     }
   }
@@ -214,13 +206,13 @@ public final class GroupRecovery {
           "an operator, because this member has no cluster; use another member, or restore a"
               + " backup");
     }
+    if (FormatFloor.excludes(survivor.image())) {
+      return Optional.of(
+          "an operator, because the cluster has format %d; recover it with its own release, then upgrade"
+              .formatted(survivor.format()));
+    }
     if (collected.isEmpty()) {
       collected = Optional.of(new RecoveredState(survivor, state.history()));
-    }
-    outdated.values().removeIf(last -> nanos.getAsLong() - last > OUTDATED_TIMEOUT.toNanos());
-    if (!outdated.isEmpty()) {
-      return Optional.of(
-          "these nodes to be upgraded or stopped: " + String.join(", ", outdated.keySet()));
     }
     if (firstOfferNanos.isEmpty()) {
       return Optional.of("the cluster map of a server or dispatcher; start them if they are down");

@@ -121,7 +121,7 @@ final class MemberTask implements LeaderTask {
         return;
       } catch (TimeoutException e) {
         RaiseFormatCommand noOp =
-            RaiseFormatCommand.newBuilder().setFormat(Formats.MEMBERS).build();
+            RaiseFormatCommand.newBuilder().setFormat(Formats.OLDEST_RUNNING).build();
         var unused =
             raft.propose(
                 term.sealed(ControlCommand.newBuilder().setRaiseFormat(noOp)), term.number());

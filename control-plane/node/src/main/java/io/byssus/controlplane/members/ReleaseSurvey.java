@@ -4,6 +4,7 @@ import io.byssus.clustermap.ClusterImage;
 import io.byssus.clustermap.ControlPlaneClient;
 import io.byssus.clustermap.PeerCredentials;
 import io.byssus.model.ByssusException;
+import io.byssus.model.ErrorCode;
 import io.byssus.model.Formats;
 import io.byssus.proto.admin.v1.DiskUsage;
 import io.byssus.proto.internal.v1.ControlPlaneServiceGrpc;
@@ -22,8 +23,8 @@ import java.util.function.Supplier;
 
 /**
  * Which format each process of the cluster knows: the leader asks the other members, and nodes
- * report theirs with their heartbeats. One that has not been heard counts as of the first release.
- * The same messages report which processes have unprotected ports, and the members' disks.
+ * report theirs with their heartbeats. One that has not been heard counts as of the previous
+ * release. The same messages report which processes have unprotected ports, and the members' disks.
  */
 public final class ReleaseSurvey implements AutoCloseable {
   private static final Duration ASK_LIMIT = Duration.ofSeconds(1);
@@ -44,11 +45,12 @@ public final class ReleaseSurvey implements AutoCloseable {
    * What is known of a process.
    *
    * @param id its node id
+   * @param up whether it responds, or holds a lease
    * @param format the highest format that it knows; empty where it has not been heard
    */
-  record Release(String id, Optional<Integer> format) {
+  record Release(String id, boolean up, Optional<Integer> format) {
     int lowestFormat() {
-      return format.orElse(Formats.FIRST);
+      return format.orElse(Formats.OLDEST_RUNNING);
     }
   }
 
@@ -125,7 +127,10 @@ public final class ReleaseSurvey implements AutoCloseable {
   List<Release> releases(ClusterImage image) {
     List<Release> releases = new ArrayList<>();
     List<GroupMember> others = view.others();
-    others.forEach(member -> releases.add(new Release(member.getId(), ask(member))));
+    for (GroupMember member : others) {
+      Optional<Integer> format = ask(member);
+      releases.add(new Release(member.getId(), format.isPresent(), format));
+    }
     clients.forEach(
         (address, client) -> {
           if (others.stream().noneMatch(member -> member.getAddress().equals(address))) {
@@ -137,9 +142,9 @@ public final class ReleaseSurvey implements AutoCloseable {
     unprotectedNodes.retainAll(reports.keySet());
     for (Node node : image.nodes()) {
       if (node.getUp()) {
-        releases.add(new Release(node.getNodeId(), format(node)));
+        releases.add(new Release(node.getNodeId(), true, format(node)));
       } else if (image.holdsReplicas(node.getNodeId())) {
-        releases.add(new Release(node.getNodeId(), Optional.empty()));
+        releases.add(new Release(node.getNodeId(), false, Optional.empty()));
       }
     }
     return releases;
@@ -147,7 +152,7 @@ public final class ReleaseSurvey implements AutoCloseable {
 
   /** The highest format that every process supports, with which a new cluster starts. */
   public int commonFormat(ClusterImage image) {
-    return lowest(releases(image));
+    return Math.max(Formats.OLDEST_RUNNING, lowest(releases(image)));
   }
 
   static int lowest(List<Release> releases) {
@@ -171,7 +176,6 @@ public final class ReleaseSurvey implements AutoCloseable {
           member.getId(), (id, old) -> release.hasDisk() ? release.getDisk() : null);
       return Optional.of(Formats.reported(release.getHighestFormat()));
     } catch (ByssusException e) {
-      // It is away, or of the first release, which does not know the question.
       memberDisks.remove(member.getId());
       haltReasons.compute(
           member.getId(),
@@ -179,7 +183,8 @@ public final class ReleaseSurvey implements AutoCloseable {
               e.getCause() instanceof ByssusException response
                   ? response.metadata().get(ControlPlaneClient.HALTED)
                   : null);
-      return Optional.empty();
+      // The first release lacks the method.
+      return Optional.of(Formats.FIRST).filter(_ -> e.code() == ErrorCode.NOT_SUPPORTED);
     }
   }
 

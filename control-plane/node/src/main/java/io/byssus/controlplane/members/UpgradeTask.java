@@ -1,6 +1,7 @@
 package io.byssus.controlplane.members;
 
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.clustermap.FormatFloor;
 import io.byssus.controlplane.leader.LeaderTask;
 import io.byssus.controlplane.leader.LeaderTerm;
 import io.byssus.controlplane.members.ReleaseSurvey.Release;
@@ -20,7 +21,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Raises the cluster's format after an upgrade: when an operator says so, or by itself when every
  * process has known the higher format for long enough. A cluster without namespaces has nothing to
- * go back for, so its format is raised at once.
+ * go back for, so its format is raised at once. So is a format below {@link
+ * Formats#OLDEST_RUNNING}, once no process of an earlier release runs.
  */
 public final class UpgradeTask implements LeaderTask {
   private static final Logger log = LoggerFactory.getLogger(UpgradeTask.class);
@@ -32,6 +34,7 @@ public final class UpgradeTask implements LeaderTask {
   private final Duration finishAfter;
   private OptionalLong completeSinceNanos = OptionalLong.empty();
   private long turns;
+  private String loggedObstacles = "";
 
   /**
    * Creates the task.
@@ -50,8 +53,17 @@ public final class UpgradeTask implements LeaderTask {
     return List.of(new Loop("upgrade-loop", PAUSE, PAUSE, state -> step(state.image())));
   }
 
+  @Override
+  public boolean runsBelowFloor() {
+    return true;
+  }
+
   /** Raises the format if that is due. */
   private void step(ClusterImage image) {
+    if (FormatFloor.excludes(image)) {
+      raiseFromBelowFloor(image);
+      return;
+    }
     if (turns++ % TURNS_PER_SURVEY == 0) {
       // Also without an upgrade, so that 'byssus status' can name members with unprotected ports.
       survey.releases(image);
@@ -78,6 +90,30 @@ public final class UpgradeTask implements LeaderTask {
     }
   }
 
+  /** A process that is down is no obstacle: it is refused if it returns with the old release. */
+  private void raiseFromBelowFloor(ClusterImage image) {
+    String obstacles =
+        survey.releases(image).stream()
+            .filter(release -> release.up() && release.lowestFormat() < Formats.HIGHEST)
+            .map(
+                release ->
+                    release.id()
+                        + (release.format().isPresent()
+                            ? " runs an earlier release"
+                            : " has not reported its release"))
+            .collect(Collectors.joining(", "));
+    if (obstacles.isEmpty()) {
+      raise(image, Formats.HIGHEST);
+    } else if (!obstacles.equals(loggedObstacles)) {
+      loggedObstacles = obstacles;
+      log.warn(
+          "The cluster has format {}, and upgrades only with a full stop. Nothing is scheduled"
+              + " until these processes have stopped: {}",
+          image.format(),
+          obstacles);
+    }
+  }
+
   /**
    * Raises the format to the highest that every process knows.
    *
@@ -100,10 +136,14 @@ public final class UpgradeTask implements LeaderTask {
                   .collect(Collectors.joining(", "))
               + "; upgrade or start these processes, then run 'byssus admin finish-upgrade' again");
     }
+    return raise(before, common);
+  }
+
+  private FinishUpgradeResponse raise(ClusterImage before, int format) {
     int after =
         term.submit(
                 ControlCommand.newBuilder()
-                    .setRaiseFormat(RaiseFormatCommand.newBuilder().setFormat(common)))
+                    .setRaiseFormat(RaiseFormatCommand.newBuilder().setFormat(format)))
             .format();
     if (after != before.format()) {
       log.info(
@@ -123,6 +163,6 @@ public final class UpgradeTask implements LeaderTask {
         + release
             .format()
             .map(format -> " supports format " + format)
-            .orElse(" is down, or runs a release that is too old to report its format");
+            .orElse(" is down, or has not reported its format");
   }
 }

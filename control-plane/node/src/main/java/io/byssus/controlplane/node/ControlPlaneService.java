@@ -84,7 +84,7 @@ final class ControlPlaneService implements BindableService {
 
   private RegisterNodeResponse registerNode(RegisterNodeRequest request) {
     Node node = request.getNode();
-    recovery.heard(node.getNodeId(), request.getHighestFormat(), 0);
+    recovery.heard(node.getNodeId(), 0);
     LeaderTerm term = leadership.term();
     int format = term.state().format();
     if (Formats.reported(request.getHighestFormat()) < format) {
@@ -144,8 +144,7 @@ final class ControlPlaneService implements BindableService {
   }
 
   private HeartbeatResponse heartbeat(HeartbeatRequest request) {
-    recovery.heard(
-        request.getNodeId(), request.getHighestFormat(), request.getDefinitionsRevision());
+    recovery.heard(request.getNodeId(), request.getDefinitionsRevision());
     LeaderTerm term = leadership.term();
     ClusterImage image = term.state().image();
     Node node =

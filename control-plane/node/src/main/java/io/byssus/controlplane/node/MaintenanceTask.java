@@ -3,6 +3,7 @@ package io.byssus.controlplane.node;
 import static io.byssus.controlplane.state.ControlPlaneStateMachine.MAX_PLANNED_SHARDS;
 
 import com.google.common.collect.Comparators;
+import io.byssus.clustermap.FormatFloor;
 import io.byssus.controlplane.leader.LeaderTask;
 import io.byssus.controlplane.leader.LeaderTerm;
 import io.byssus.controlplane.leader.Leadership;
@@ -71,6 +72,11 @@ final class MaintenanceTask implements LeaderTask {
     return List.of(new Loop(LOOP, interval, interval, state -> step()));
   }
 
+  @Override
+  public boolean runsBelowFloor() {
+    return true;
+  }
+
   /** A generation that is reported as built, or awaits its types, needs no periodic step. */
   @Override
   public void heartbeat(Heartbeat beat) {
@@ -103,6 +109,9 @@ final class MaintenanceTask implements LeaderTask {
     try {
       leadership.checkNothingLost(term);
       endLeases();
+      if (FormatFloor.excludes(term.state().image())) {
+        return;
+      }
       removeReplacedDispatchers();
       place();
       dropNamespaces();

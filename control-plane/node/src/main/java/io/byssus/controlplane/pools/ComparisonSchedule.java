@@ -6,7 +6,6 @@ import io.byssus.controlplane.leader.Leadership;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.OperationKind;
 import io.byssus.controlplane.state.StoreOperations;
-import io.byssus.model.Formats;
 import io.byssus.proto.internal.v1.ShardAssignment;
 import io.byssus.proto.operations.v1.Operation;
 import io.byssus.proto.operations.v1.OperationState;
@@ -43,7 +42,6 @@ public final class ComparisonSchedule {
   private boolean applies(ControlPlaneState state) {
     ClusterImage image = state.image();
     return !every.isZero()
-        && state.format() >= Formats.POOLS
         && !image.shards().isEmpty()
         && (image.replicasWanted() > 1 || Pools.standby(image).isPresent());
   }

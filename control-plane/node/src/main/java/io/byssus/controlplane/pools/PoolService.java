@@ -173,7 +173,6 @@ public final class PoolService implements BindableService {
         submit(
             term,
             term.task(RepairTask.class).isDamaged(shard, server)
-                    && term.state().image().format() >= Formats.REPAIRS
                 ? RepairTask.command(shard, server, false)
                 : PoolCommand.newBuilder().setRebuild(Formats.asOf(Formats.HIGHEST, request)));
     Operation operation = ComparisonRules.runningRebuild(after, shard, server).orElseThrow();

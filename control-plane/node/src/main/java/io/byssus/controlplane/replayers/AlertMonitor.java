@@ -56,7 +56,7 @@ final class AlertMonitor implements AutoCloseable {
         }
         List<GenerationReport> all = reports.all(generation.getNumber());
         List<PartStatus> parts =
-            reports.status(definition.getKind(), generation.getNumber()).stream()
+            reports.status(generation.getNumber()).stream()
                 .flatMap(status -> status.getPartsList().stream())
                 .toList();
         boolean source = ReleasedKinds.properties(definition).getCapturesTables();

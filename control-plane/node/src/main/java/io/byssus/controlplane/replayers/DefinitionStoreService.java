@@ -8,7 +8,6 @@ import io.byssus.controlplane.state.DefinitionKey;
 import io.byssus.controlplane.state.Definitions;
 import io.byssus.controlplane.state.GenerationReports;
 import io.byssus.model.ByssusException;
-import io.byssus.model.Formats;
 import io.byssus.proto.definitions.v1.AppliedDefinition;
 import io.byssus.proto.definitions.v1.Definition;
 import io.byssus.proto.definitions.v1.DefinitionChange;
@@ -66,8 +65,7 @@ public final class DefinitionStoreService implements BindableService {
 
   private StoreDefinitionsResponse storeDefinitions(StoreDefinitionsRequest request) {
     ControlPlaneState before = leadership.require();
-    List<DefinitionText> texts =
-        request.getDefinitionsList().stream().map(text -> storable(text, before.format())).toList();
+    List<DefinitionText> texts = request.getDefinitionsList();
     ControlCommand.Builder command =
         ControlCommand.newBuilder()
             .setStoreDefinitions(
@@ -92,18 +90,6 @@ public final class DefinitionStoreService implements BindableService {
               .setInPlace(inPlace));
     }
     return response.build();
-  }
-
-  /** Omits the optional fields that the cluster's format cannot store yet. */
-  private static DefinitionText storable(DefinitionText text, int format) {
-    DefinitionText.Builder storable = text.toBuilder();
-    if (format < Formats.ACCESS_CONTROL) {
-      storable.clearAuthor();
-    }
-    if (format < Formats.KIND_PROPERTIES) {
-      storable.clearProperties();
-    }
-    return storable.build();
   }
 
   private static Optional<Generation> wanted(ControlPlaneState state, DefinitionKey key) {

@@ -104,19 +104,14 @@ final class FreshnessBoard implements AutoCloseable {
 
   private void accept(GenerationReport report) {
     Entry last = entries.get(report.getGeneration());
-    Optional<FreshnessReport> next =
-        report.hasFreshness()
-            ? Optional.of(report.getFreshness())
-            : FreshnessReports.ofParts(report.getPartsList().stream())
-                .filter(found -> last == null || found.getAsOfMs() > last.report.getAsOfMs())
-                .map(found -> FreshnessReport.newBuilder().setAsOfMs(found.getAsOfMs()).build());
-    if (next.isPresent()) {
+    if (report.hasFreshness()) {
+      FreshnessReport next = report.getFreshness();
       long nowMs = millis.getAsLong();
       entries.put(
           report.getGeneration(),
           last == null
-              ? new Entry(next.get(), nowMs, nowMs)
-              : new Entry(FreshnessReports.merge(last.report, next.get()), last.firstMs, nowMs));
+              ? new Entry(next, nowMs, nowMs)
+              : new Entry(FreshnessReports.merge(last.report, next), last.firstMs, nowMs));
     }
   }
 

@@ -11,7 +11,6 @@ import io.byssus.controlplane.state.DefinitionKey;
 import io.byssus.controlplane.state.GenerationPlanner;
 import io.byssus.controlplane.state.GenerationReports;
 import io.byssus.controlplane.state.Guarantees;
-import io.byssus.model.Formats;
 import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.proto.definitions.v1.GenerationProblem;
 import io.byssus.proto.definitions.v1.GenerationProblemKind;
@@ -122,11 +121,8 @@ final class LeaderStatus {
       if (stored.getState() != GenerationState.BUILDING) {
         work.freshness(stored.getNumber()).ifPresent(generation::setFreshness);
       }
-      if (state.format() >= Formats.TYPES) {
-        // Replayers of earlier releases report no guarantee, as if they inherited it.
-        guarantees.of(stored.getNumber()).ifPresent(generation::setGuarantee);
-      }
-      addReports(generation, reports.status(key.kind(), stored.getNumber()));
+      guarantees.of(stored.getNumber()).ifPresent(generation::setGuarantee);
+      addReports(generation, reports.status(stored.getNumber()));
     }
     return whole.build();
   }

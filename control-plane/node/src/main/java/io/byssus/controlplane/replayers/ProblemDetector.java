@@ -66,9 +66,7 @@ final class ProblemDetector {
     for (StoredDefinition definition : definitions) {
       for (Generation generation : definition.getGenerationsList()) {
         int number = generation.getNumber();
-        for (var problem :
-            current(definition, generation, reports.status(definition.getKind(), number))
-                .entrySet()) {
+        for (var problem : current(definition, generation, reports.status(number)).entrySet()) {
           Key key = new Key(number, problem.getKey());
           long since = sightings.containsKey(key) ? sightings.get(key).sinceNanos() : nowNanos;
           next.put(key, new Sighting(since, problem.getValue()));

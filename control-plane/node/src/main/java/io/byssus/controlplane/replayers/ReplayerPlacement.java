@@ -7,7 +7,6 @@ import io.byssus.controlplane.placement.ReplayerPlanner.Activity;
 import io.byssus.controlplane.placement.ReplayerPlanner.Replayer;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.GenerationReports;
-import io.byssus.model.Formats;
 import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.proto.definitions.v1.GenerationState;
@@ -34,8 +33,7 @@ final class ReplayerPlacement {
 
   /** Answers a replayer. A new generation is placed at once, because a user may be waiting. */
   synchronized void heartbeat(Heartbeat beat, Supplier<GenerationReports> reports) {
-    if (beat.state().format() < Formats.PLACEMENT
-        || beat.request().getDefinitionsRevision() == ReplayerWork.NOT_LISTED) {
+    if (beat.request().getDefinitionsRevision() == ReplayerWork.NOT_LISTED) {
       return;
     }
     List<Integer> eligible = beat.request().getEligibleGenerationsList();
@@ -49,9 +47,6 @@ final class ReplayerPlacement {
   }
 
   synchronized void update(ControlPlaneState state, GenerationReports reports) {
-    if (state.format() < Formats.PLACEMENT) {
-      return;
-    }
     Map<Integer, Activity> generations = new HashMap<>();
     for (StoredDefinition definition : state.definitions().all()) {
       for (Generation generation : definition.getGenerationsList()) {

@@ -10,7 +10,6 @@ import io.byssus.controlplane.state.GenerationPlanner;
 import io.byssus.controlplane.state.GenerationReports;
 import io.byssus.controlplane.state.HiddenResults;
 import io.byssus.controlplane.state.OperationPlanner;
-import io.byssus.model.Formats;
 import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.proto.definitions.v1.Freshness;
 import io.byssus.proto.definitions.v1.GenerationProblem;
@@ -107,8 +106,7 @@ public final class ReplayerWork implements LeaderTask {
   /** Whether every replayer has reported, and none of them may run a generation. */
   boolean hasNoEligibleReplayer(
       ControlPlaneState state, int generation, GenerationReports reports) {
-    return state.format() >= Formats.PLACEMENT
-        && reports.isComplete()
+    return reports.isComplete()
         && reports.all(generation).isEmpty()
         && placement.eligible(generation).isEmpty()
         && state.image().nodes().stream()

@@ -56,8 +56,7 @@ final class StopDetector {
             deadlines == null
                 ? nowNanos + TIMEOUT_AFTER_ELECTION.toNanos()
                 : deadlines.getOrDefault(number, renewed);
-        Optional<StopReason> reason =
-            StopReason.of(definition, reports.status(definition.getKind(), number));
+        Optional<StopReason> reason = StopReason.of(definition, reports.status(number));
         next.put(number, reason.isEmpty() ? renewed : deadline);
         reason.filter(any -> nowNanos - deadline >= 0).ifPresent(why -> found.put(number, why));
       }

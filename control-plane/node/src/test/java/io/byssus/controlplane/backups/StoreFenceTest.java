@@ -16,12 +16,10 @@ import io.byssus.controlplane.state.RecoveredState;
 import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.proto.internal.v1.ChangeBackupCommand;
 import io.byssus.proto.internal.v1.ControlCommand;
-import io.byssus.proto.internal.v1.ControlSnapshot;
 import io.byssus.proto.internal.v1.GroupMember;
 import io.byssus.proto.internal.v1.HeartbeatRequest;
 import io.byssus.proto.internal.v1.HeartbeatResponse;
 import io.byssus.proto.internal.v1.Node;
-import io.byssus.proto.internal.v1.RaiseFormatCommand;
 import io.byssus.proto.internal.v1.StoreClaim;
 import io.byssus.proto.operations.v1.OperationState;
 import io.byssus.snapshots.BackupSurvey;
@@ -239,26 +237,6 @@ class StoreFenceTest {
     assertEquals(Set.of(1L, 2L), original.files().numbers());
     assertTrue(original.lineage().fenced());
     assertTrue(clone.holds());
-  }
-
-  @Test
-  void anEarlierFormatWritesNoClaimButYieldsToAnUpgradedCopy() throws IOException {
-    ControlSnapshot.Builder released = original.state.toSnapshot().toBuilder().setFormatVersion(3);
-    released.getMapBuilder().getClusterBuilder().setLogFormatVersion(3);
-    original.state = ControlPlaneState.of(released.build());
-    TestLeader clone = original.copy();
-    run(A_WHILE, original);
-    assertTrue(original.holds());
-    assertEquals(Set.of(), claims.list());
-
-    original.leader.submit(
-        ControlCommand.newBuilder().setRaiseFormat(RaiseFormatCommand.newBuilder().setFormat(4)));
-    run(A_WHILE, original, clone);
-
-    assertTrue(original.holds());
-    assertFalse(clone.holds());
-    assertContains("finish-upgrade", clone.fence.reason(clone.state).orElseThrow());
-    assertContains("This one takes no backups", clone.fence.reason(clone.state).orElseThrow());
   }
 
   @Test

@@ -67,10 +67,6 @@ final class DefinitionLifeTest {
   }
 
   private void initialise() throws Exception {
-    initialise(Formats.HIGHEST);
-  }
-
-  private void initialise(int format) throws Exception {
     group
         .node(group.awaitLeader())
         .group()
@@ -82,7 +78,7 @@ final class DefinitionLifeTest {
                         .setClusterName("c")
                         .setShardCount(1)
                         .setReplicationFactor(1)
-                        .setLogFormatVersion(format))
+                        .setLogFormatVersion(Formats.HIGHEST))
                 .setFormatVersion(1)
                 .setNowMs(1)
                 .build())
@@ -151,7 +147,12 @@ final class DefinitionLifeTest {
         .setGeneration(generation)
         .setReady(true)
         .putNamespaces(name, namespace)
-        .addParts(PartStatus.newBuilder().setPart("capture").setRunning(true));
+        .addParts(
+            PartStatus.newBuilder()
+                .setPart("capture")
+                .setRole(PartStatus.Role.CAPTURE)
+                .setState(PartStatus.State.RUNNING)
+                .setRunning(true));
   }
 
   private void create(String name) {
@@ -240,20 +241,6 @@ final class DefinitionLifeTest {
     List<NodeDescription> nodes =
         steps.admin(s -> s.listNodes(ListNodesRequest.getDefaultInstance())).getNodesList();
     assertTrue(nodes.stream().anyMatch(node -> node.getRole() == NodeRole.REPLAYER));
-  }
-
-  @Test
-  void aClusterBelowFormatThreeStoresADefinitionWithoutItsAuthor() throws Exception {
-    initialise(2);
-    StoreDefinitionsRequest.Builder request = StoreDefinitionsRequest.newBuilder();
-    request
-        .addDefinitionsBuilder()
-        .setKind("Source")
-        .setName("db")
-        .setYaml("y")
-        .setAuthor("token:a");
-    AppliedDefinition applied = ask(s -> s.storeDefinitions(request.build())).getApplied(0);
-    assertEquals("", applied.getDefinition().getGenerations(0).getAuthor());
   }
 
   @Test

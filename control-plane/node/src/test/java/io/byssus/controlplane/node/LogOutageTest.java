@@ -51,7 +51,7 @@ final class LogOutageTest {
                           .setClusterName("late")
                           .setShardCount(4)
                           .setReplicationFactor(1)
-                          .setLogFormatVersion(Formats.FIRST))
+                          .setLogFormatVersion(Formats.HIGHEST))
                   .build())
           .get(10, TimeUnit.SECONDS)
           .accepted();

@@ -20,6 +20,7 @@ import io.byssus.proto.admin.v1.ReplicaState;
 import io.byssus.proto.definitions.v1.Definition;
 import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.proto.definitions.v1.GenerationState;
+import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.internal.v1.ChangeNodeCommand;
 import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.proto.internal.v1.DefinitionStoreServiceGrpc;
@@ -90,6 +91,7 @@ final class MaintenanceTaskTest {
         command()
             .setInitCluster(
                 InitClusterCommand.newBuilder()
+                    .setLogFormatVersion(Formats.OLDEST_RUNNING)
                     .setClusterId("mine")
                     .setClusterName("c")
                     .setShardCount(6)
@@ -322,6 +324,8 @@ final class MaintenanceTaskTest {
         .setReady(true)
         .addPartsBuilder()
         .setPart("capture")
+        .setRole(PartStatus.Role.CAPTURE)
+        .setState(PartStatus.State.RUNNING)
         .setRunning(true);
     return heartbeat.build();
   }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
+import io.byssus.model.Formats;
 import io.byssus.proto.admin.v1.CreateNamespaceRequest;
 import io.byssus.proto.admin.v1.DeleteNamespaceRequest;
 import io.byssus.proto.admin.v1.DescribeNamespaceRequest;
@@ -57,6 +58,7 @@ final class NamespaceLifeTest {
         ControlCommand.newBuilder()
             .setInitCluster(
                 InitClusterCommand.newBuilder()
+                    .setLogFormatVersion(Formats.OLDEST_RUNNING)
                     .setClusterId("mine")
                     .setClusterName("c")
                     .setShardCount(1)

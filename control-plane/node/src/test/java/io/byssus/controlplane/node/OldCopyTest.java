@@ -9,6 +9,7 @@ import io.byssus.clustermap.ControlPlaneClient;
 import io.byssus.controlplane.raft.HaltReason;
 import io.byssus.controlplane.raft.HaltSwitch;
 import io.byssus.model.ByssusException;
+import io.byssus.model.Formats;
 import io.byssus.proto.admin.v1.AdminServiceGrpc;
 import io.byssus.proto.admin.v1.CreateNamespaceRequest;
 import io.byssus.proto.admin.v1.NamespaceSpec;
@@ -83,6 +84,7 @@ final class OldCopyTest {
           ControlCommand.newBuilder()
               .setInitCluster(
                   InitClusterCommand.newBuilder()
+                      .setLogFormatVersion(Formats.HIGHEST)
                       .setClusterId("mine")
                       .setClusterName("c")
                       .setShardCount(1)

@@ -9,6 +9,7 @@ import io.byssus.clustermap.ControlPlaneClient;
 import io.byssus.clustermap.PeerCredentials;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
+import io.byssus.model.Formats;
 import io.byssus.proto.admin.v1.AdminServiceGrpc;
 import io.byssus.proto.admin.v1.AdminServiceGrpc.AdminServiceBlockingStub;
 import io.byssus.proto.admin.v1.InitClusterRequest;
@@ -62,6 +63,7 @@ final class OtherClusterTest {
                 .setNowMs(1)
                 .setInitCluster(
                     InitClusterCommand.newBuilder()
+                        .setLogFormatVersion(Formats.HIGHEST)
                         .setClusterId(cluster)
                         .setClusterName("c")
                         .setShardCount(1)

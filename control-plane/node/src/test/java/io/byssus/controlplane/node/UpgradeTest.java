@@ -4,26 +4,30 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.clustermap.ClusterImage;
+import io.byssus.clustermap.ClusterMapWatcher;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.Formats;
 import io.byssus.proto.admin.v1.CreateNamespaceRequest;
-import io.byssus.proto.admin.v1.DeleteNamespaceRequest;
 import io.byssus.proto.admin.v1.FinishUpgradeRequest;
 import io.byssus.proto.admin.v1.FinishUpgradeResponse;
 import io.byssus.proto.admin.v1.NamespaceSpec;
-import io.byssus.proto.admin.v1.UndeleteNamespaceByIdRequest;
 import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.proto.internal.v1.InitClusterCommand;
 import io.byssus.proto.internal.v1.Node;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How a cluster that an older release made comes to the format of this one. */
 @Timeout(90)
@@ -35,7 +39,7 @@ final class UpgradeTest {
   private TestGroup group;
   private GroupSteps steps;
 
-  private void start(Duration finishAfter) throws Exception {
+  private void start(int format, Duration finishAfter) throws Exception {
     Duration lease = Duration.ofMinutes(4);
     group =
         new TestGroup(directory, 3, "127.0.0.1:1", lease, lease)
@@ -43,7 +47,7 @@ final class UpgradeTest {
             .startAll();
     steps = new GroupSteps(group);
     // With a node of the old release from the start: without one the format would rise at once.
-    steps.register(NODE, 0);
+    steps.register(NODE, format);
     group
         .node(group.awaitLeader())
         .group()
@@ -56,13 +60,12 @@ final class UpgradeTest {
                         .setClusterName("c")
                         .setShardCount(1)
                         .setReplicationFactor(1)
-                        .setLogFormatVersion(Formats.FIRST))
+                        .setLogFormatVersion(format))
                 .build())
         .get(10, TimeUnit.SECONDS)
         .accepted();
     NamespaceSpec spec = NamespaceSpec.newBuilder().setName("a").build();
     steps.admin(s -> s.createNamespace(CreateNamespaceRequest.newBuilder().setSpec(spec).build()));
-    steps.admin(s -> s.deleteNamespace(DeleteNamespaceRequest.newBuilder().setName("a").build()));
   }
 
   @AfterEach
@@ -74,21 +77,12 @@ final class UpgradeTest {
     return steps.admin(s -> s.finishUpgrade(FinishUpgradeRequest.getDefaultInstance()));
   }
 
-  private void undelete(int id) {
-    steps.admin(
-        s ->
-            s.undeleteNamespaceById(
-                UndeleteNamespaceByIdRequest.newBuilder().setNamespaceId(id).build()));
-  }
-
   @Test
   void theFormatRisesWhenEveryProcessKnowsItAndOlderOnesAreRefusedFromThenOn() throws Exception {
-    start(Duration.ofHours(1));
-    ByssusException unfinished = assertThrows(ByssusException.class, () -> undelete(1));
-    assertEquals(ErrorCode.FORMAT_NOT_RAISED, unfinished.code());
+    start(Formats.OLDEST_RUNNING, Duration.ofHours(1));
     ByssusException older = assertThrows(ByssusException.class, this::finish);
     assertEquals(ErrorCode.FORMAT_NOT_RAISED, older.code());
-    assertTrue(older.getMessage().contains("s1 supports format 1"), older.getMessage());
+    assertTrue(older.getMessage().contains("s1 supports format 5"), older.getMessage());
 
     steps.register(NODE, Formats.HIGHEST);
     int away = group.aFollower();
@@ -103,23 +97,43 @@ final class UpgradeTest {
     assertEquals(
         FinishUpgradeResponse.newBuilder()
             .setFormat(Formats.HIGHEST)
-            .setPreviousFormat(Formats.FIRST)
+            .setPreviousFormat(Formats.OLDEST_RUNNING)
             .build(),
         finish());
     assertEquals(Formats.HIGHEST, finish().getPreviousFormat(), "a repeat changes nothing");
-    undelete(1);
-    assertTrue(steps.leaderImage().namespace("a").isPresent());
-
     ByssusException refused =
         assertThrows(
-            ByssusException.class, () -> steps.register(GroupSteps.server("s2", "i-2"), 0));
+            ByssusException.class,
+            () -> steps.register(GroupSteps.server("s2", "i-2"), Formats.OLDEST_RUNNING));
     assertEquals(ErrorCode.INVALID_REQUEST, refused.code());
     assertTrue(refused.getMessage().contains("upgrade it"), refused.getMessage());
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 4})
+  void aFormatBelowTheFloorIsRaisedOnceNoOldProcessRuns(int format) throws Exception {
+    start(format, Duration.ofHours(1));
+    try (var node = ClusterMapWatcher.start(group.client(), Optional.empty(), "", () -> {})) {
+      Awaitility.await()
+          .during(Duration.ofSeconds(5))
+          .atMost(Duration.ofSeconds(30))
+          .until(() -> node.refusal().orElse("").contains("Stop every process of the old release"));
+      assertEquals(format, steps.leaderImage().format());
+      assertEquals(0, node.current().revision());
+
+      // A member that is down is no obstacle.
+      group.stop(group.aFollower());
+      steps.register(NODE, Formats.HIGHEST);
+      ClusterImage first =
+          node.await(image -> image.cluster().isPresent(), Duration.ofSeconds(30)).orElseThrow();
+      assertEquals(Formats.HIGHEST, first.format());
+      assertTrue(first.namespace("a").isPresent());
+    }
+  }
+
   @Test
   void anUpgradeFinishesByItselfAfterAWhile() throws Exception {
-    start(Duration.ofSeconds(1));
+    start(Formats.OLDEST_RUNNING, Duration.ofSeconds(1));
     steps.register(NODE, Formats.HIGHEST);
     steps.awaitImage(image -> image.format() == Formats.HIGHEST);
   }

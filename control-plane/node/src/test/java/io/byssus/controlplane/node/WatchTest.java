@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.model.ErrorCode;
+import io.byssus.model.Formats;
 import io.byssus.model.GrpcErrors;
 import io.byssus.proto.admin.v1.NamespaceSpec;
 import io.byssus.proto.internal.v1.ControlCommand;
@@ -86,6 +87,7 @@ final class WatchTest {
         ControlCommand.newBuilder()
             .setInitCluster(
                 InitClusterCommand.newBuilder()
+                    .setLogFormatVersion(Formats.HIGHEST)
                     .setClusterId("mine")
                     .setClusterName("c")
                     .setShardCount(1)

@@ -24,7 +24,7 @@ final class AlertMonitorTest {
   private String kind = "View";
 
   private static PartStatus.Builder part(String name) {
-    return PartStatus.newBuilder().setPart(name);
+    return PartStatus.newBuilder().setPart(name).setRole(PartStatus.Role.INPUT);
   }
 
   /** Each part is reported by another replayer. */
@@ -57,7 +57,7 @@ final class AlertMonitorTest {
   void aLagMustLastAndIsAddedUpOnlyForSharedWork() {
     report.putAlertLimits("maxLag", 100);
     var whole = part("documents").setLagRecords(60);
-    var share = part("webhook localhost:80").setLagRecords(60);
+    var share = part("webhook localhost:80").setRole(PartStatus.Role.SHARE).setLagRecords(60);
     assertEquals("", at(0, whole, whole));
     assertEquals("", at(40, whole, whole));
     assertEquals("", at(69, share, share));

@@ -108,14 +108,6 @@ final class FreshnessBoardTest {
         Freshness.newBuilder().setStalenessMs(3_000).build(), board.of(VIEW).orElseThrow());
   }
 
-  @Test
-  void aReplayerOfRelease4ReportsInAPart() {
-    var report = GenerationReport.newBuilder().setGeneration(VIEW);
-    report.addPartsBuilder().setPart("documents").setCommitsAsOfMs(98_000).setStalenessMs(1_500);
-    send(report);
-    assertEquals(2_000, board.stalenessMs(VIEW));
-  }
-
   private static FreshnessReport.Builder held(long asOfMs, Code code) {
     return FreshnessReport.newBuilder().setAsOfMs(asOfMs).setHold(code).setHeldBy("the cause");
   }

@@ -2,6 +2,7 @@ package io.byssus.controlplane.replayers;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.byssus.clustermap.health.PartStates;
 import io.byssus.clustermap.health.SkippedChanges;
 import io.byssus.controlplane.state.GenerationReports;
 import io.byssus.proto.definitions.v1.Generation;
@@ -25,15 +26,30 @@ final class ProblemDetectorTest {
       Generation.newBuilder().setNumber(1).setState(GenerationState.SERVING);
   private String kind = "ChangeSource";
 
-  private static PartStatus.Builder running(String name) {
-    return PartStatus.newBuilder().setPart(name).setRunning(true);
+  /** The role of the parts that the test creates next. */
+  private Role role = Role.CAPTURE;
+
+  private PartStatus.Builder running(String name) {
+    return PartStates.running(name, role);
   }
 
-  private static PartStatus.Builder failed(String name, String error) {
-    return PartStatus.newBuilder().setPart(name).setError(error);
+  private PartStatus.Builder starting() {
+    return running("capture").setState(State.STARTING).setReason(Reason.NOT_STARTED);
   }
 
-  private static PartStatus.Builder behind(String name, int records, int rate) {
+  private static PartStatus.Builder notice(String name, Reason reason, String error) {
+    return PartStates.failing(name, Role.NOTICE, reason, error);
+  }
+
+  private static PartStatus.Builder table(String name, Reason reason, String error) {
+    return PartStates.failing(name, Role.CAPTURED_TABLE, reason, error);
+  }
+
+  private PartStatus.Builder failed(String name, String error) {
+    return PartStates.failing(name, role, Reason.REASON_UNSPECIFIED, error);
+  }
+
+  private PartStatus.Builder behind(String name, int records, int rate) {
     return running(name).setLagRecords(records).setRecordsPerSecond(rate);
   }
 
@@ -41,6 +57,7 @@ final class ProblemDetectorTest {
   private String at(int seconds, PartStatus.Builder... parts) {
     Map<String, List<GenerationReport>> byNode = new HashMap<>();
     for (PartStatus.Builder part : parts) {
+      PartStates.complete(part);
       byNode.put(
           "r" + byNode.size(),
           List.of(GenerationReport.newBuilder().setGeneration(1).addParts(part).build()));
@@ -64,30 +81,36 @@ final class ProblemDetectorTest {
   @Test
   void aFailureOutlastsRestartsOfItsTaskAndEndsWhenTheTaskRuns() {
     assertEquals("FAILING capture: no database", lasting(failed("capture", "no database")));
-    assertEquals(
-        "FAILING capture: no database", at(32, running("capture").setProgress("starting")));
+    assertEquals("FAILING capture: no database", at(32, starting()));
     assertEquals("", at(33, running("capture")));
     assertEquals("", at(34, failed("capture", "no database")));
   }
 
   @Test
   void anAbandonedSlotIsReportedInEveryStateAndIsNoFailure() {
-    assertEquals("ABANDONED_SLOT s", lasting(running("capture"), failed("abandoned slot", "s")));
+    assertEquals(
+        "ABANDONED_SLOT s",
+        lasting(running("capture"), notice("abandoned slot", Reason.SLOT_ABANDONED, "s")));
     generation.setState(GenerationState.KEPT).setFrozen(true);
-    assertEquals("ABANDONED_SLOT s", lasting(failed("abandoned slot", "s")));
+    assertEquals("ABANDONED_SLOT s", lasting(notice("abandoned slot", Reason.SLOT_ABANDONED, "s")));
     generation.setState(GenerationState.REMOVING);
     assertEquals(
         "ABANDONED_SLOT definition: replication slot s was not dropped",
-        lasting(failed("definition", "replication slot s was not dropped")));
-    assertEquals("FAILING definition: no Kafka", lasting(failed("definition", "no Kafka")));
+        lasting(
+            notice("definition", Reason.SLOT_NOT_DROPPED, "replication slot s was not dropped")));
+    assertEquals(
+        "FAILING definition: no Kafka",
+        lasting(notice("definition", Reason.GENERATION_FAILED, "no Kafka")));
   }
 
   @Test
   void aWaitForATakeOverIsReportedAtOnce() {
     generation.setState(GenerationState.BUILDING);
-    assertEquals("AWAITING_TAKE_OVER why", at(0, failed("take-over", "why")));
+    assertEquals(
+        "AWAITING_TAKE_OVER why", at(0, notice("take-over", Reason.TAKE_OVER_REQUIRED, "why")));
     generation.setState(GenerationState.REMOVING).setFrozen(true);
-    assertEquals("AWAITING_TAKE_OVER why", at(1, failed("take-over", "why")));
+    assertEquals(
+        "AWAITING_TAKE_OVER why", at(1, notice("take-over", Reason.TAKE_OVER_REQUIRED, "why")));
   }
 
   @Test
@@ -107,13 +130,13 @@ final class ProblemDetectorTest {
   @Test
   void aSlowStartIsNoProblem() {
     assertEquals("", lasting());
-    assertEquals("", lasting(running("capture").setProgress("starting")));
-    assertEquals("", lasting(failed("events", "it has not started yet")));
-    assertEquals("", lasting(failed("documents", "the view has not started yet")));
+    assertEquals("", lasting(starting()));
+    assertEquals(
+        "", lasting(PartStates.failing("events", Role.INPUT, Reason.NOT_STARTED, "not yet")));
   }
 
   @Test
-  void theNamesAndTextsOfTypedPartsHaveNoMeaning() {
+  void theNamesAndTextsOfPartsHaveNoMeaning() {
     PartStatus.Builder typed = failed("take-over", "it has not started yet").setRole(Role.INPUT);
     assertEquals(
         "FAILING take-over: it has not started yet",
@@ -131,18 +154,22 @@ final class ProblemDetectorTest {
   void aWithheldTableIsReportedAtOnce() {
     assertEquals(
         "WITHHOLDING shop.a: it is withheld",
-        at(0, running("capture"), failed("shop.a", "it is withheld")));
+        at(0, running("capture"), table("shop.a", Reason.TABLE_WITHHELD, "it is withheld")));
   }
 
   @Test
   void aTableFailsOnlyIfItsResultsAreOutOfDate() {
     assertEquals(
         "DEGRADED shop.a (and 1 more): no key",
-        lasting(running("capture"), failed("shop.a", "no key"), failed("shop.b", "no key")));
+        lasting(
+            running("capture"),
+            table("shop.a", Reason.TABLE_NOT_CAPTURED, "no key"),
+            table("shop.b", Reason.TABLE_NOT_CAPTURED, "no key")));
     assertEquals(
         "FAILING shop.a: denied",
-        lasting(running("capture"), failed("shop.a", "denied").addWarnings("suspect")));
+        lasting(running("capture"), table("shop.a", Reason.TABLE_SUSPECT, "denied")));
     kind = "Sink";
+    role = Role.TABLE;
     assertEquals(
         "FAILING shop.a: refused",
         lasting(
@@ -161,6 +188,7 @@ final class ProblemDetectorTest {
   @Test
   void aBacklogLagsIfItIsLargeForTheRate() {
     kind = "View";
+    role = Role.INPUT;
     assertEquals("", lasting(behind("documents", 100, 0), behind("documents", 100, 0)));
     assertEquals("", lasting(behind("documents", 5_000, 250), behind("documents", 5_000, 250)));
     assertEquals("", lasting(running("documents").setLagRecords(5_000)), "the rate is unknown");
@@ -168,9 +196,10 @@ final class ProblemDetectorTest {
         "LAGGING 5001 records are waiting, and 500 are processed per second",
         lasting(behind("documents", 5_001, 500)));
     kind = "Sink";
+    role = Role.TABLE;
     assertEquals(
         "LAGGING 120 records are waiting, and 2 are processed per second",
-        lasting(behind("shop.a", 60, 1), behind("3 more parts", 60, 1)));
+        lasting(behind("shop.a", 60, 1), behind("3 more parts", 60, 1).setRole(Role.SHARE)));
   }
 
   @Test

@@ -3,10 +3,14 @@ package io.byssus.controlplane.replayers;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.clustermap.health.PartStates;
 import io.byssus.controlplane.state.GenerationReports;
 import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.definitions.v1.PartStatus;
+import io.byssus.proto.definitions.v1.PartStatus.Reason;
+import io.byssus.proto.definitions.v1.PartStatus.Role;
+import io.byssus.proto.definitions.v1.PartStatus.State;
 import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.proto.internal.v1.StoredDefinition;
 import java.time.Duration;
@@ -27,20 +31,22 @@ final class StopDetectorTest {
    * Returns the cause of the stop at a time, or "runs".
    *
    * @param replayers reports separated by semicolons, or null if no replayer is up. A report lists
-   *     parts separated by +, each as NAME, NAME!ERROR or NAME=PROGRESS
+   *     parts separated by +, each as ROLE, ROLE!REASON if it fails, or ROLE=STATE
    */
   private String at(int seconds, String kind, String replayers) {
     Map<String, List<GenerationReport>> byNode = new HashMap<>();
     for (String parts : replayers == null ? new String[0] : replayers.split(";", -1)) {
       GenerationReport.Builder report = GenerationReport.newBuilder().setGeneration(1);
       for (String part : parts.isEmpty() ? new String[0] : parts.split("[+]", -1)) {
-        String[] fields = (part + "=").split("[!=]", -1);
-        PartStatus.Builder status = report.addPartsBuilder().setPart(fields[0]);
+        String[] fields = part.split("[!=]", -1);
+        PartStatus.Builder status = PartStates.running("part", Role.valueOf(fields[0]));
         if (part.contains("!")) {
-          status.setError(fields[1]);
-        } else {
-          status.setRunning(true).setProgress(fields[1]);
+          status.setRunning(false).setError("why").setReason(Reason.valueOf(fields[1]));
+        } else if (part.contains("=")) {
+          status.setState(State.valueOf(fields[1]));
         }
+        PartStates.complete(status);
+        report.addParts(status);
       }
       byNode.put("r" + byNode.size(), List.of(report.build()));
     }
@@ -58,48 +64,47 @@ final class StopDetectorTest {
       delimiter = '|',
       textBlock =
           """
-          ChangeSource |                                            | REPLAYER
-          ChangeSource | ;                                          | KAFKA_CONNECT
-          ChangeSource | connector!Kafka Connect waits for X        | KAFKA_CONNECT
-          ChangeSource | capture=starting                           | KAFKA_CONNECT
-          ChangeSource | capture!no response+shop.a                 | ERROR
-          ChangeSource | ;capture+shop.a!no key                     | runs
-          ChangeSource | definition!unknown setting;capture         | runs
-          Connector    | ''                                         | KAFKA_CONNECT
-          Connector    | connector                                  | runs
-          Sink         | offsets;dead letters                       | PARTITIONS
-          Sink         | shop.a!refused+dead letters;               | ERROR
-          Sink         | shop.a!refused;shop.b                      | runs
-          View         | documents!no topic+view.documents          | ERROR
-          View         | documents!no topic;documents               | runs
-          Signal       | events!it has not started yet+signal.total | ERROR
-          Signal       | definition!unknown kind                    | ERROR
-          Segment      | events                                     | runs
-          Verification | schedule                                   | runs
-          MergeQueue   | queue=ready to take over                   | PARTITIONS
-          MergeQueue   | queue=ready to take over the queue         | PARTITIONS
-          MergeQueue   | queue=ready to take over;queue=0 changes   | runs
+          ChangeSource |                                                      | REPLAYER
+          ChangeSource | ;                                                    | KAFKA_CONNECT
+          ChangeSource | MAIN!CONNECT_UNAVAILABLE                             | KAFKA_CONNECT
+          ChangeSource | CAPTURE=STARTING                                     | KAFKA_CONNECT
+          ChangeSource | CAPTURE!REPEATED_FAILURES+CAPTURED_TABLE             | ERROR
+          ChangeSource | ;CAPTURE+CAPTURED_TABLE!TABLE_NOT_CAPTURED           | runs
+          ChangeSource | AUXILIARY!GENERATION_FAILED;CAPTURE                  | runs
+          Connector    | ''                                                   | KAFKA_CONNECT
+          Connector    | MAIN                                                 | runs
+          Sink         | NOTICE;NOTICE                                        | PARTITIONS
+          Sink         | TABLE!REPEATED_FAILURES+NOTICE;                      | ERROR
+          Sink         | TABLE!REPEATED_FAILURES;TABLE                        | runs
+          View         | INPUT!REPEATED_FAILURES+TABLE                        | ERROR
+          View         | INPUT!REPEATED_FAILURES;INPUT                        | runs
+          Signal       | INPUT!NOT_STARTED+TABLE                              | ERROR
+          Signal       | AUXILIARY!GENERATION_FAILED                          | ERROR
+          Segment      | INPUT                                                | runs
+          Verification | MAIN                                                 | runs
+          MergeQueue   | MAIN=STANDBY                                         | PARTITIONS
+          MergeQueue   | MAIN=STANDBY;MAIN                                    | runs
           """)
-  void theCauseFollowsFromTheReportsOfAnyRelease(String kind, String replayers, String cause) {
+  void theCauseFollowsFromTheReports(String kind, String replayers, String cause) {
     at(0, kind, replayers);
     assertEquals(cause, at(120, kind, replayers));
   }
 
   @Test
   void aShortInterruptionIsNoStopAndAStopEndsAtOnce() {
-    at(0, "View", "documents");
+    at(0, "View", "INPUT");
     assertEquals("runs", at(90, "View", null));
-    at(91, "View", "documents");
+    at(91, "View", "INPUT");
     assertEquals("runs", at(180, "View", null));
-    assertEquals("ERROR", at(200, "View", "documents!no topic"));
-    assertEquals("documents on r0 reports: no topic", detector.stopped().get(1).detail());
-    assertEquals("runs", at(201, "View", "documents"));
+    assertEquals("ERROR", at(200, "View", "INPUT!REPEATED_FAILURES"));
+    assertEquals("part on r0 reports: why", detector.stopped().get(1).detail());
+    assertEquals("runs", at(201, "View", "INPUT"));
   }
 
   @Test
   void aFenceIsAStopAtOnce() {
     fenced = true;
-    assertEquals("ERROR", at(0, "View", "documents"));
+    assertEquals("ERROR", at(0, "View", "INPUT"));
     assertEquals(StopReason.FENCED, detector.stopped().get(1));
     fenced = false;
     assertEquals("runs", at(500, "View", null));

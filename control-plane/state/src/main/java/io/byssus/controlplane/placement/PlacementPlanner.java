@@ -33,14 +33,9 @@ import java.util.stream.Stream;
  * </ul>
  */
 public final class PlacementPlanner {
-  /** The cluster format that knows replicas which are to leave. */
-  static final int FORMAT_OF_MARKS = 2;
 
   /** So many replicas of a shard are listed at the most, those that are to leave among them. */
   public static final int MOST_LISTED = 14;
-
-  /** So many replicas of a shard members take that do not know that format. */
-  static final int MOST_LISTED_BEFORE = 7;
 
   private final long replaceAfterMillis;
 
@@ -94,7 +89,7 @@ public final class PlacementPlanner {
     if (plan.isEmpty()) {
       image.shards().forEach(shard -> reconciler.step(shard).ifPresent(plan::add));
     }
-    if (plan.isEmpty() && image.format() >= FORMAT_OF_MARKS) {
+    if (plan.isEmpty()) {
       plan.addAll(balance(image, loads, view));
     }
     return plan;

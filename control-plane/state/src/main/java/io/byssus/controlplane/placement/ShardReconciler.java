@@ -112,10 +112,7 @@ final class ShardReconciler {
 
   /** One more replica would be refused, and with it the plan for all other shards. */
   private boolean isFull(ShardAssignment now) {
-    return now.getReplicasCount()
-        >= (image.format() >= PlacementPlanner.FORMAT_OF_MARKS
-            ? PlacementPlanner.MOST_LISTED
-            : PlacementPlanner.MOST_LISTED_BEFORE);
+    return now.getReplicasCount() >= PlacementPlanner.MOST_LISTED;
   }
 
   /**
@@ -124,8 +121,7 @@ final class ShardReconciler {
    */
   private Optional<PlannedShard> fewer(ShardAssignment now, List<String> staying) {
     List<String> unready = staying.stream().filter(id -> !isReady(id, now)).toList();
-    boolean marks = image.format() >= PlacementPlanner.FORMAT_OF_MARKS;
-    if (!marks || staying.size() - unready.size() < image.replicasWanted()) {
+    if (staying.size() - unready.size() < image.replicasWanted()) {
       return Optional.empty();
     }
     List<String> candidates = unready.isEmpty() ? staying : unready;
@@ -139,10 +135,7 @@ final class ShardReconciler {
   }
 
   private PlannedShard remove(ShardAssignment now, List<String> going) {
-    PlannedShard removal = ShardSteps.remove(now, going);
-    return image.format() >= PlacementPlanner.FORMAT_OF_MARKS
-        ? removal.toBuilder().setKeepsWanted(true).build()
-        : removal;
+    return ShardSteps.remove(now, going).toBuilder().setKeepsWanted(true).build();
   }
 
   private boolean mustGo(String server, int shard) {

@@ -250,7 +250,8 @@ public final class ControlPlaneStateMachine {
         MapChange.newBuilder()
             .setCluster(cluster.toBuilder().setLogFormatVersion(command.getFormat()))
             .build());
-    if (state.format() < Formats.ACCESS_CONTROL && command.getFormat() >= Formats.ACCESS_CONTROL) {
+    if (state.format() < ReleasedFormats.FORMER_NAMES
+        && command.getFormat() >= ReleasedFormats.FORMER_NAMES) {
       changes.addAll(ServedNames.formerNames(state));
     }
     return changes;

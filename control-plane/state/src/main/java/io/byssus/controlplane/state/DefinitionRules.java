@@ -2,7 +2,6 @@ package io.byssus.controlplane.state;
 
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
-import io.byssus.model.Formats;
 import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.proto.definitions.v1.GenerationInput;
 import io.byssus.proto.definitions.v1.GenerationState;
@@ -41,11 +40,6 @@ final class DefinitionRules {
   static final long MAX_BYTES = 64L * 1024 * 1024;
 
   private static final int MOST_NAMED = 5;
-
-  /** The cluster format from which a generation records when its names were first served. */
-  private static final int FORMAT_OF_SERVED_TIMES = 3;
-
-  private static final int FORMAT_OF_CREATORS = 4;
 
   private DefinitionRules() {}
 
@@ -271,12 +265,12 @@ final class DefinitionRules {
         key,
         generation -> {
           if (generation.getNumber() == number) {
-            if (state.format() >= FORMAT_OF_SERVED_TIMES) {
+            if (state.format() >= ReleasedFormats.SERVED_TIMES) {
               command.getNamespacesMap().keySet().stream()
                   .filter(name -> !generation.containsNamespaces(name))
                   .forEach(name -> generation.putFirstServedMs(name, nowMs));
             }
-            if (state.format() >= Formats.TYPES
+            if (state.format() >= ReleasedFormats.TYPES
                 && generation.getState() == GenerationState.BUILDING) {
               generation.setServedMs(nowMs);
             }
@@ -370,10 +364,10 @@ final class DefinitionRules {
   }
 
   static Changes changes(ControlPlaneState state, DefinitionDraft draft) {
-    if (state.format() >= FORMAT_OF_CREATORS) {
+    if (state.format() >= ReleasedFormats.CREATORS) {
       draft.changeAdded(added -> added.setCreatorClusterId(state.image().clusterId()));
     }
-    if (state.format() >= Formats.TYPES) {
+    if (state.format() >= ReleasedFormats.TYPES) {
       draft.changeAdded(added -> added.setTypes(GenerationTypes.getDefaultInstance()));
     }
     List<StoredDefinition> changed = draft.changes();

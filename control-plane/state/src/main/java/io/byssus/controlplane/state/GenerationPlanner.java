@@ -1,6 +1,5 @@
 package io.byssus.controlplane.state;
 
-import io.byssus.model.Formats;
 import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.proto.definitions.v1.GenerationInput;
 import io.byssus.proto.definitions.v1.GenerationState;
@@ -57,7 +56,7 @@ public final class GenerationPlanner {
   public List<ControlCommand> plan(ControlPlaneState state, long nowMs, GenerationReports reports) {
     List<ControlCommand> plan = new ArrayList<>();
     for (StoredDefinition definition : state.definitions().all()) {
-      pause(state, definition, reports).ifPresent(plan::add);
+      pause(definition, reports).ifPresent(plan::add);
       for (Generation generation : definition.getGenerationsList()) {
         ConnectionRules.due(generation, reports)
             .filter(settle -> ConnectionRules.hasEffect(state, settle))
@@ -73,10 +72,8 @@ public final class GenerationPlanner {
 
   /** Pauses a definition that a replayer has stopped in order to protect its process. */
   private static Optional<ControlCommand> pause(
-      ControlPlaneState state, StoredDefinition definition, GenerationReports reports) {
-    if (state.format() < Formats.PLACEMENT
-        || definition.hasPause()
-        || Definitions.wanted(definition).isEmpty()) {
+      StoredDefinition definition, GenerationReports reports) {
+    if (definition.hasPause() || Definitions.wanted(definition).isEmpty()) {
       return Optional.empty();
     }
     return definition.getGenerationsList().stream()
@@ -111,10 +108,7 @@ public final class GenerationPlanner {
                   && obstacles(state, definition, generation, reports).isEmpty(),
               command.setServeGeneration(
                   serve(number, reports.namespaces(number))
-                      .addAllLoadedInputs(
-                          state.format() >= Formats.TYPES
-                              ? reports.loadedInputs(number)
-                              : List.of())));
+                      .addAllLoadedInputs(reports.loadedInputs(number))));
       case SERVING -> {
         Map<String, String> more = unserved(state, definition, generation, reports);
         yield when(

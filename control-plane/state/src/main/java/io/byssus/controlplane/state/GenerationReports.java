@@ -1,6 +1,5 @@
 package io.byssus.controlplane.state;
 
-import io.byssus.clustermap.health.ReleasedParts;
 import io.byssus.proto.definitions.v1.GenerationStatus;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.internal.v1.GenerationReport;
@@ -90,8 +89,8 @@ public final class GenerationReports {
         .sum();
   }
 
-  /** The typed status of a generation of some kind, node by node. */
-  public List<GenerationStatus> status(String kind, int generation) {
+  /** The status of a generation, node by node. */
+  public List<GenerationStatus> status(int generation) {
     return of(generation).stream()
         .map(
             reported ->
@@ -99,7 +98,6 @@ public final class GenerationReports {
                     .setNodeId(reported.nodeId)
                     .addAllParts(reported.report.getPartsList())
                     .build())
-        .map(status -> ReleasedParts.typed(kind, status))
         .toList();
   }
 

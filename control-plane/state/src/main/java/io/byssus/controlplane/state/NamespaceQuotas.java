@@ -5,7 +5,6 @@ import static java.util.function.Predicate.not;
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.model.ByssusException;
 import io.byssus.model.CallerNames;
-import io.byssus.model.Formats;
 import io.byssus.proto.admin.v1.CallerLimit;
 import io.byssus.proto.admin.v1.Quota;
 import io.byssus.proto.internal.v1.MapChange;
@@ -71,7 +70,7 @@ final class NamespaceQuotas {
   /** The namespaces of the kept generations that served the same name before. */
   private static List<NamespaceEntry> kept(ClusterImage image, NamespaceEntry serving) {
     String name = serving.getServedAs();
-    return name.isEmpty() || image.format() < Formats.SERVED_QUOTAS
+    return name.isEmpty() || image.format() < ReleasedFormats.SERVED_QUOTAS
         ? List.of()
         : image.namespaces().stream()
             .filter(entry -> ClusterImage.isActive(entry) && entry.getWasServedAs().equals(name))

@@ -30,9 +30,6 @@ import java.util.function.ToLongFunction;
 public final class OperationPlanner {
   static final Duration KEPT = Duration.ofDays(7);
 
-  /** The first format that stores the progress of a running restore. */
-  private static final int RESUMING_FORMAT = 4;
-
   private OperationPlanner() {}
 
   /**
@@ -76,7 +73,7 @@ public final class OperationPlanner {
                 .setAssignOperation(
                     AssignOperationCommand.newBuilder().setId(operation.getId()).setNodeId(least))
                 .build());
-      } else if (runner == OperationKind.Runner.SERVER && state.format() >= RESUMING_FORMAT) {
+      } else if (runner == OperationKind.Runner.SERVER) {
         checkpoint(operation, reports).ifPresent(plan::add);
       }
     }

@@ -1,6 +1,5 @@
 package io.byssus.controlplane.state;
 
-import io.byssus.model.Formats;
 import io.byssus.proto.internal.v1.Cluster;
 import io.byssus.proto.internal.v1.CompletedTakeOver;
 import io.byssus.proto.internal.v1.ControlSnapshot;
@@ -31,10 +30,7 @@ final class RecoveredCatalog {
   static SnapshotCatalog of(
       ControlPlaneState survivor, Cluster cluster, List<StoredBackup> stored) {
     SnapshotCatalog.Builder catalog = merge(survivor, cluster, stored, true);
-    if (cluster.getLogFormatVersion() >= Formats.CLAIMS) {
-      catalog.setClaim(survivor.catalog().claim().toBuilder().setRecovered(true));
-    }
-    return catalog.build();
+    return catalog.setClaim(survivor.catalog().claim().toBuilder().setRecovered(true)).build();
   }
 
   /**

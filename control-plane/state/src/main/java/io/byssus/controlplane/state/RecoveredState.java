@@ -5,13 +5,11 @@ import io.byssus.model.Formats;
 import io.byssus.proto.admin.v1.NamespaceState;
 import io.byssus.proto.internal.v1.BackupFile;
 import io.byssus.proto.internal.v1.ClusterMap;
-import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.proto.internal.v1.ControlSnapshot;
 import io.byssus.proto.internal.v1.GroupMember;
 import io.byssus.proto.internal.v1.MemberGroup;
 import io.byssus.proto.internal.v1.NamespaceEntry;
 import io.byssus.proto.internal.v1.Policy;
-import io.byssus.proto.internal.v1.RaiseFormatCommand;
 import io.byssus.proto.internal.v1.StoredBackup;
 import io.byssus.proto.log.v1.NamespaceRules;
 import io.byssus.proto.operations.v1.Operation;
@@ -155,7 +153,7 @@ public final class RecoveredState {
                     + SKIPPED_REVISIONS)
             .setLastOperation(lastOperation + SKIPPED_IDS);
     next.getOperationsBuilderList().forEach(operation -> failIfRunning(operation, nowMs));
-    ControlPlaneState state = raiseFormat(ControlPlaneState.of(next.build()));
+    ControlPlaneState state = ControlPlaneState.of(next.build());
     return ControlPlaneStateMachine.replay(
             state, freeze ? DefinitionRecovery.freeze(state) : Changes.NONE)
         .toSnapshot();
@@ -209,16 +207,5 @@ public final class RecoveredState {
               "the control plane was recovered from a lost majority; check the result, and start"
                   + " the operation again if necessary");
     }
-  }
-
-  /** Earlier formats cannot record members. */
-  private static ControlPlaneState raiseFormat(ControlPlaneState state) {
-    ControlCommand raise =
-        ControlCommand.newBuilder()
-            .setRaiseFormat(RaiseFormatCommand.newBuilder().setFormat(Formats.MEMBERS))
-            .build();
-    return ControlPlaneStateMachine.replay(
-        state,
-        ControlPlaneStateMachine.decide(state, ControlPlaneStateMachine.sealed(raise)).changes());
   }
 }

@@ -1,7 +1,6 @@
 package io.byssus.controlplane.state;
 
 import io.byssus.clustermap.Pools;
-import io.byssus.model.Formats;
 import io.byssus.proto.internal.v1.ShardAssignment;
 import io.byssus.proto.operations.v1.Operation;
 import io.byssus.proto.operations.v1.OperationState;
@@ -26,9 +25,6 @@ public final class RepairLimits {
    */
   public static Optional<String> stop(
       ControlPlaneState state, ShardAssignment shard, String server, long foundMs) {
-    if (state.image().format() < Formats.REPAIRS) {
-      return Optional.of("an upgrade is not finished; run 'byssus admin finish-upgrade'");
-    }
     String command = "'byssus admin rebuild-replica %d %s'".formatted(shard.getShard(), server);
     List<Operation> own = recent(state, shard, server, foundMs);
     if (!own.isEmpty() && own.get(0).getState() == OperationState.CANCELLED) {

@@ -61,7 +61,7 @@ final class ServedNames {
 
   private static Optional<MapChange> serveAs(
       ControlPlaneState state, String namespace, String name) {
-    boolean recorded = name.isEmpty() && state.format() >= Formats.ACCESS_CONTROL;
+    boolean recorded = name.isEmpty() && state.format() >= ReleasedFormats.FORMER_NAMES;
     return own(state.image(), namespace)
         .filter(entry -> !entry.getServedAs().equals(name))
         .map(
@@ -89,12 +89,12 @@ final class ServedNames {
     return state
         .image()
         .namespace(name)
-        .filter(serving -> state.format() >= Formats.SERVED_QUOTAS)
+        .filter(serving -> state.format() >= ReleasedFormats.SERVED_QUOTAS)
         .map(serving -> NamespaceQuotas.copied(serving, next))
         .orElseGet(next::toBuilder);
   }
 
-  /** Records the names that kept generations lost before {@link Formats#ACCESS_CONTROL}. */
+  /** Records the names that kept generations lost before {@link ReleasedFormats#FORMER_NAMES}. */
   static List<MapChange> formerNames(ControlPlaneState state) {
     Map<String, String> names = new TreeMap<>();
     state.definitions().all().stream()

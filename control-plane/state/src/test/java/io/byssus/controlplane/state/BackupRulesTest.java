@@ -174,7 +174,7 @@ class BackupRulesTest {
   @Test
   void aBackupNeedsPlacedShardsAndAValidKeepTime() {
     LiveState unplaced = LiveState.ready(2, 1, 1);
-    unplaced.granted(at(1, raiseFormat(Formats.SNAPSHOTS)));
+    unplaced.granted(at(1, raiseFormat(Formats.OLDEST_RUNNING)));
 
     assertEquals(
         ErrorCode.CLUSTER_NOT_READY, unplaced.refused(at(1, startBackup(false, KEEP_MS))).code());

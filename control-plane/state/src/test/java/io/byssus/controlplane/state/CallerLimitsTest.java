@@ -9,18 +9,10 @@ import io.byssus.proto.internal.v1.ReplaceCommand.Step;
 import io.byssus.proto.internal.v1.SetQuotaCommand;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class CallerLimitsTest {
   private final CatalogCluster cluster = new CatalogCluster();
-
-  @BeforeEach
-  void limitsNeedFormat5() {
-    cluster.grant(CatalogCommands.raiseFormat(4));
-    assertRejected(ErrorCode.FORMAT_NOT_RAISED, "format 5", cluster.refuse(limit("app", 1)));
-    cluster.grant(CatalogCommands.raiseFormat(5));
-  }
 
   private static ControlCommand.Builder limit(String caller, long units) {
     var command = ControlCommand.newBuilder();

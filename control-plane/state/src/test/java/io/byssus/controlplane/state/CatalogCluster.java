@@ -24,7 +24,10 @@ import io.byssus.proto.operations.v1.Operation;
 import io.byssus.proto.operations.v1.OperationState;
 import java.util.List;
 
-/** A cluster of format 3 with the namespace "films", and two shards on the servers s0 and s1. */
+/**
+ * A cluster in the oldest running format, with the namespace "films", and two shards on the servers
+ * s0 and s1.
+ */
 final class CatalogCluster {
   final LiveState live = LiveState.ready(2, 2, 2);
   long now = 1_000;
@@ -32,7 +35,7 @@ final class CatalogCluster {
   CatalogCluster() {
     live.place(now);
     live.granted(Commands.namespace("films"));
-    grant(raiseFormat(Formats.SNAPSHOTS));
+    grant(raiseFormat(Formats.OLDEST_RUNNING));
   }
 
   ControlPlaneState state() {

@@ -35,7 +35,6 @@ final class FileLoadRulesTest implements NodeReports {
 
   @BeforeEach
   void upgrade() {
-    assertEquals(ErrorCode.FORMAT_NOT_RAISED, cluster.refuse(step(Step.START_FILES, 0)).code());
     cluster.grant(raiseFormat(Formats.HIGHEST));
   }
 

@@ -85,7 +85,7 @@ final class GenerationWorld {
     this.random = new SplittableRandom(seed);
     this.flaw = flaw;
     this.connections = new ModelConnections(flaw);
-    live.granted(DefinitionCommands.raise(Formats.RECONNECTIONS));
+    live.granted(DefinitionCommands.raise(Formats.OLDEST_RUNNING));
   }
 
   void run() {

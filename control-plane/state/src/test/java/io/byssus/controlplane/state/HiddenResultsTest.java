@@ -32,7 +32,7 @@ class HiddenResultsTest {
   @Test
   void aMarkLastsUntilTheResultsHaveAdvancedWithoutTheHold() {
     assertEquals(0, after(100, Code.HIDDEN_VALUES, 500));
-    for (int format = Formats.SNAPSHOTS + 1; format <= Formats.HIDDEN_RESULTS; format++) {
+    for (int format = Formats.OLDEST_RUNNING + 1; format <= Formats.HIDDEN_RESULTS; format++) {
       cluster.grant(CatalogCommands.raiseFormat(format));
     }
     assertEquals(0, after(100, Code.TABLE_WITHHELD, 500));

@@ -49,7 +49,7 @@ class LogSwitchTest {
                 .setCluster(
                     Commands.settings(2, 1, 1).toBuilder()
                         .setClusterId("id-2")
-                        .setLogFormatVersion(Formats.SNAPSHOTS))
+                        .setLogFormatVersion(Formats.OLDEST_RUNNING))
                 .setIncarnation(4)
                 .setBackup(cluster.catalog().backup(backup).orElseThrow())
                 .setState(cluster.state().toSnapshot().toBuilder().clearCatalog()));

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.controlplane.placement.PlacementPlanner;
+import io.byssus.model.Formats;
 import io.byssus.proto.internal.v1.Node;
 import io.byssus.proto.internal.v1.PlannedShard;
 import io.byssus.proto.internal.v1.ShardAssignment;
@@ -60,7 +61,7 @@ final class PlacementPlannerTest {
       @ForAll @IntRange(min = 1, max = 130) int shards,
       @ForAll @IntRange(min = 1, max = 5) int factor,
       @ForAll @IntRange(min = 0, max = 9) int more) {
-    LiveState live = LiveState.ready(shards, factor, factor + more);
+    LiveState live = ready(shards, factor, factor + more);
     live.place(0);
     assertEquals(shards, live.image().shards().size());
     assertSound(live.image());
@@ -77,7 +78,7 @@ final class PlacementPlannerTest {
       @ForAll @IntRange(min = 1, max = 5) int factor) {
     int servers = zones * perZone;
     int copies = Math.min(factor, zones);
-    LiveState live = LiveState.ready(shards, copies, 0);
+    LiveState live = ready(shards, copies, 0);
     for (int i = 0; i < servers; i++) {
       Map<String, String> labels = Map.of("zone", "z" + i % zones);
       live.granted(Commands.register(Commands.server("s" + i, "i", labels), "", 0));
@@ -97,7 +98,7 @@ final class PlacementPlannerTest {
 
   @Test
   void racksOfAZoneAreToldApartWhereZonesDoNotSuffice() {
-    LiveState live = LiveState.ready(12, 2, 0);
+    LiveState live = ready(12, 2, 0);
     for (int i = 0; i < 4; i++) {
       Map<String, String> labels = Map.of("zone", "z", "rack", "r" + i % 2);
       live.granted(Commands.register(Commands.server("s" + i, "i", labels), "", 0));
@@ -136,7 +137,7 @@ final class PlacementPlannerTest {
 
   @Test
   void aFirstPlacementThatWasCutShortIsFinishedAndBalanced() {
-    LiveState live = LiveState.ready(16, 2, 4);
+    LiveState live = ready(16, 2, 4);
     List<PlannedShard> plan = live.plan(0, LiveState.ALWAYS);
     live.granted(Commands.assign(plan.subList(0, 5)));
     live.granted(Commands.change("s3", false, 0));
@@ -147,7 +148,7 @@ final class PlacementPlannerTest {
 
   @Test
   void aServerThatIsDownForLessThanTheGraceKeepsItsReplicas() {
-    LiveState live = LiveState.ready(12, 2, 4);
+    LiveState live = ready(12, 2, 4);
     live.place(0);
     Map<String, Integer> before = replicas(live.image());
     live.granted(Commands.change("s0", false, 100));
@@ -160,7 +161,7 @@ final class PlacementPlannerTest {
 
   @Test
   void afterTheGraceItsReplicasGoToOthersAndNothingElseMoves() {
-    LiveState live = LiveState.ready(12, 2, 4);
+    LiveState live = ready(12, 2, 4);
     live.place(0);
     ClusterImage before = live.image();
     live.granted(Commands.change("s0", false, 100));
@@ -185,7 +186,7 @@ final class PlacementPlannerTest {
 
   @Test
   void theGraceBeginsAnewForOneWhoHasOnlyBegunToWatch() {
-    LiveState live = LiveState.ready(12, 2, 4);
+    LiveState live = ready(12, 2, 4);
     live.place(0);
     Map<String, Integer> before = replicas(live.image());
     for (String server : List.of("s0", "s1", "s2", "s3")) {
@@ -206,7 +207,7 @@ final class PlacementPlannerTest {
 
   @Test
   void withNoOtherServerALostReplicaStaysWhereItIs() {
-    LiveState live = LiveState.ready(6, 3, 3);
+    LiveState live = ready(6, 3, 3);
     live.place(0);
     live.granted(Commands.change("s1", false, 0));
     live.place(1);
@@ -217,7 +218,7 @@ final class PlacementPlannerTest {
 
   @Test
   void aNewServerGetsOnlyWhatIsMissing() {
-    LiveState live = LiveState.ready(6, 3, 3);
+    LiveState live = ready(6, 3, 3);
     live.place(0);
     live.granted(Commands.register("s9", 5));
     assertEquals(List.of(), live.place(GRACE * 2), "nothing is missing");
@@ -230,7 +231,7 @@ final class PlacementPlannerTest {
   @Property(tries = 60)
   void throughRandomFailuresEveryShardStaysSoundAndPlansComeToRest(@ForAll long seed) {
     Random random = new Random(seed);
-    LiveState live = LiveState.ready(20, 3, 6);
+    LiveState live = ready(20, 3, 6);
     long now = 0;
     live.place(now);
     for (int i = 0; i < 40; i++) {
@@ -250,8 +251,14 @@ final class PlacementPlannerTest {
   @Test
   @Timeout(value = 5, unit = TimeUnit.MINUTES)
   void aLargeClusterIsPlannedWhole() {
-    LiveState live = LiveState.ready(65_536, 3, 50);
+    LiveState live = ready(65_536, 3, 50);
     List<PlannedShard> plan = live.plan(0, LiveState.ALWAYS);
     assertEquals(65_536, plan.size());
+  }
+
+  private static LiveState ready(int shards, int factor, int servers) {
+    LiveState live = LiveState.ready(shards, factor, servers);
+    live.granted(DefinitionCommands.raise(Formats.OLDEST_RUNNING));
+    return live;
   }
 }

@@ -23,7 +23,7 @@ class PurgeRulesTest {
   private final LiveState live = LiveState.ready(1, 1, 1);
 
   private void raise() {
-    live.granted(DefinitionCommands.raise(Formats.PURGES));
+    live.granted(DefinitionCommands.raise(Formats.OLDEST_RUNNING));
   }
 
   private int create(String name) {

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.byssus.model.Formats;
 import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.internal.v1.ClusterMap;
@@ -52,10 +51,9 @@ final class RecoveredStateTest {
   }
 
   @Test
-  void aClusterOfAnEarlierFormatIsRaisedAndHasOnlyTheSurvivor() {
-    ControlPlaneState state = commit(from(LiveState.ready(2, 2, 2).state()));
+  void theRecoveredGroupHasOnlyTheSurvivor() {
+    ControlPlaneState state = commit(from(cluster.state()));
 
-    assertEquals(Formats.MEMBERS, state.format());
     assertEquals(List.of(SELF), state.image().cluster().orElseThrow().getGroup().getMembersList());
   }
 

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.byssus.model.Formats;
 import io.byssus.proto.admin.v1.RebuildReplicaRequest;
 import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.proto.internal.v1.PoolCommand;
@@ -16,10 +15,6 @@ import org.junit.jupiter.api.Test;
 /** Shard 0 is on s0 and s1. */
 class RepairLimitsTest {
   private final CatalogCluster cluster = new CatalogCluster();
-
-  private void finishUpgrade() {
-    cluster.grant(CatalogCommands.raiseFormat(Formats.REPAIRS));
-  }
 
   private static ControlCommand.Builder repair(String server, boolean automatic) {
     return ControlCommand.newBuilder()
@@ -39,13 +34,7 @@ class RepairLimitsTest {
   }
 
   @Test
-  void nothingIsRebuiltBeforeTheUpgradeIsFinished() {
-    assertTrue(stop("s0").contains("finish-upgrade"));
-  }
-
-  @Test
   void oneFailingDiskDoesNotStopRebuildsButAllReplicasDo() {
-    finishUpgrade();
     rebuild("s0", 10, OperationState.SUCCEEDED);
     rebuild("s1", 2, OperationState.SUCCEEDED);
     assertEquals("", stop("s0") + stop("s1"));
@@ -57,7 +46,6 @@ class RepairLimitsTest {
 
   @Test
   void failedRebuildsStopUntilTheOperatorRunsOne() {
-    finishUpgrade();
     rebuild("s0", 2, OperationState.FAILED);
     assertEquals("", stop("s0"));
     rebuild("s0", 1, OperationState.FAILED);
@@ -70,14 +58,12 @@ class RepairLimitsTest {
 
   @Test
   void aCancelledRebuildIsNotStartedAgain() {
-    finishUpgrade();
     rebuild("s0", 1, OperationState.CANCELLED);
     assertTrue(stop("s0").contains("cancelled"));
   }
 
   @Test
   void allReplicasCanBeRepairedAtOnceFromTheirOwnSnapshots() {
-    finishUpgrade();
     cluster.start(repair("s0", true));
     long last = cluster.start(repair("s1", true));
     cluster.grant(repair("s0", false));

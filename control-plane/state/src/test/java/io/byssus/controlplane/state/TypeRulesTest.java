@@ -3,7 +3,6 @@ package io.byssus.controlplane.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.byssus.model.Formats;
 import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.proto.internal.v1.StoreTypesCommand;
 import java.util.List;
@@ -15,7 +14,7 @@ class TypeRulesTest {
 
   @Test
   void aGenerationWithoutNamespacesRecordsWhenItFirstServed() {
-    live.granted(DefinitionCommands.raise(Formats.TYPES));
+    live.granted(DefinitionCommands.raise(ReleasedFormats.TYPES));
     live.granted(DefinitionCommands.store(1, DefinitionCommands.text("ChangeSource", "s", "a")));
     live.granted(DefinitionCommands.serve(5, 1, Map.of()));
     live.granted(DefinitionCommands.serve(9, 1, Map.of()));
@@ -26,9 +25,9 @@ class TypeRulesTest {
 
   @Test
   void onlyAGenerationOfFormat5StoresTypesAndTheFirstProposalWins() {
-    live.granted(DefinitionCommands.raise(Formats.TYPES - 1));
+    live.granted(DefinitionCommands.raise(ReleasedFormats.TYPES - 1));
     live.granted(DefinitionCommands.store(1, DefinitionCommands.text("View", "old", "a")));
-    live.granted(DefinitionCommands.raise(Formats.TYPES));
+    live.granted(DefinitionCommands.raise(ReleasedFormats.TYPES));
     live.granted(DefinitionCommands.store(2, DefinitionCommands.text("View", "new", "b")));
 
     for (String results : List.of("first", "second")) {

@@ -9,7 +9,6 @@ import static io.byssus.controlplane.state.DefinitionCommands.text;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.byssus.model.ErrorCode;
-import io.byssus.model.Formats;
 import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.proto.internal.v1.GenerationReport;
 import java.time.Duration;
@@ -55,7 +54,7 @@ class UnbuiltInputsTest {
 
   @Test
   void aViewServesOnceItHasLoadedItsOwnTables() {
-    start(Formats.TYPES);
+    start(ReleasedFormats.TYPES);
     ready(1, 2);
     live.granted(serve(1, 2, Map.of()));
     assertEquals("1 BUILDING, 2 BUILDING", states());
@@ -67,7 +66,7 @@ class UnbuiltInputsTest {
   void aSourceOfAnEarlierFormatMustBeBuilt() {
     start(4);
     ready(1, 2, 1);
-    live.granted(raise(Formats.TYPES));
+    live.granted(raise(ReleasedFormats.TYPES));
     ready(1, 2, 1);
     assertEquals("1 BUILDING, 2 BUILDING", states());
     ready(1, 1);
@@ -77,7 +76,7 @@ class UnbuiltInputsTest {
 
   @Test
   void onlyANewViewServesEarlyFromAChangedSource() {
-    start(Formats.TYPES);
+    start(ReleasedFormats.TYPES);
     ready(1, 1);
     ready(1, 2, 1);
     changeSource("b");
@@ -92,7 +91,7 @@ class UnbuiltInputsTest {
 
   @Test
   void anAbandonedSourceRunsUntilItsViewIsRemoved() {
-    start(Formats.TYPES);
+    start(ReleasedFormats.TYPES);
     ready(1, 2, 1);
     changeSource("b");
     ready(2 * KEEP_MS, 4);
@@ -107,7 +106,7 @@ class UnbuiltInputsTest {
 
   @Test
   void anAbandonedSourceNeverServes() {
-    start(Formats.TYPES);
+    start(ReleasedFormats.TYPES);
     ready(1, 2, 1);
     changeSource("b");
     ready(1, 1);

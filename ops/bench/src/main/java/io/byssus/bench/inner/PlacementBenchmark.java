@@ -5,6 +5,7 @@ import io.byssus.controlplane.placement.GivenUpBuilds;
 import io.byssus.controlplane.placement.NodeReports;
 import io.byssus.controlplane.placement.PlacementPlanner;
 import io.byssus.controlplane.placement.Rebalancer;
+import io.byssus.model.Formats;
 import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.proto.admin.v1.ReplicaState;
 import io.byssus.proto.internal.v1.Cluster;
@@ -48,7 +49,7 @@ public class PlacementBenchmark {
                 Cluster.newBuilder()
                     .setShardCount(SHARDS)
                     .setReplicationFactor(REPLICAS)
-                    .setLogFormatVersion(2)
+                    .setLogFormatVersion(Formats.HIGHEST)
                     .setLog(LogIdentity.newBuilder().setTopic("shop.wal")));
     for (int i = 0; i < SERVERS; i++) {
       map.addNodes(server(i));

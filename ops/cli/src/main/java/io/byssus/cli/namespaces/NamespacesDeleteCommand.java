@@ -11,7 +11,6 @@ import io.byssus.client.space.SpaceUsage;
 import io.byssus.clustermap.Replacements;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
-import io.byssus.model.Formats;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -44,14 +43,6 @@ final class NamespacesDeleteCommand extends ClientCommand {
 
   private int deleteNow(ByssusClient client) throws IOException, InterruptedException {
     int id = client.admin().describeNamespace(name).id();
-    int format = client.admin().describeCluster().format();
-    if (format < Formats.PURGES) {
-      throw new ByssusException(
-          ErrorCode.FORMAT_NOT_RAISED,
-          ("--now needs cluster format %d, but the cluster has format %d; nothing was deleted; run"
-                  + " 'byssus admin finish-upgrade', or omit --now")
-              .formatted(Formats.PURGES, format));
-    }
     SpaceUsage usage = client.space().usage();
     List<NamespaceSpace> shown =
         usage.namespaces().stream().filter(each -> each.id() == id).toList();

@@ -37,11 +37,6 @@ public final class SignalSeat implements Environment {
   }
 
   @Override
-  public boolean keepsRows() {
-    return false;
-  }
-
-  @Override
   public void refreshForgotten() {}
 
   @Override

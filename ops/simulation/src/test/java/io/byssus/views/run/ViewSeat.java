@@ -3,7 +3,6 @@ package io.byssus.views.run;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.byssus.definitions.DefinitionName;
-import io.byssus.model.Formats;
 import io.byssus.sinks.SinkTarget;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.ViewNames;
@@ -64,10 +63,7 @@ public final class ViewSeat {
     Map<ViewTable, Table> tables = new HashMap<>();
     spec.tables().forEach(one -> tables.put(one, one.isDerived() ? ResultRows.TABLE : captured));
     var catalog = new ViewCatalog(spec, tables);
-    ViewLayout layout =
-        results
-            .map(types -> catalog.layout(yaml, Formats.TYPES, catalog.types(types)))
-            .orElseGet(() -> catalog.layout(yaml, ViewCatalog.FORMAT_OF_NUMBERS));
+    ViewLayout layout = catalog.layout(yaml, results.map(catalog::types).orElse(Map.of()));
     var plan = new ViewPlan(spec, ViewLayout.fromJson(layout.toJson()));
     inputs = new ViewInputs(names, spec, plan, sources);
     template = new DocumentTemplate(spec, Optional.empty(), layout);

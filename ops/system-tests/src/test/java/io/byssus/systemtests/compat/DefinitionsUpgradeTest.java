@@ -24,6 +24,7 @@ import io.byssus.systemtests.ReleasedBuild;
 import io.byssus.systemtests.Retryable;
 import io.byssus.systemtests.TestCluster;
 import io.byssus.testkit.TestJvm;
+import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -146,8 +147,7 @@ final class DefinitionsUpgradeTest {
 
     client.admin().createNamespace("plain");
     client.admin().setQuota("plain", QUOTA);
-    client.namespace("plain").put(Key.of("greeting", "en"), "hello");
-    client.namespace("plain").increment(Key.of("counter"), 41);
+    workload.writePlainRecords();
     workload.appendLine("one");
     workload.appendLine("two");
     workload.sendEvent(1, "ann", "page");
@@ -200,11 +200,11 @@ final class DefinitionsUpgradeTest {
     assertEquals(QUOTA, client.admin().quotaUsage("plain").quota());
     await("the queue is restored", () -> assertSameQueue(queue));
     if (graph.isPresent()) {
-      // The features of format 4 remain available before the upgrade is finished.
       assertDefinitionsUnchanged();
       advanceGraph();
     }
-    assertEquals(format, client.admin().describeCluster().format());
+    int running = format < Formats.OLDEST_RUNNING ? Formats.HIGHEST : format;
+    assertEquals(running, client.admin().describeCluster().format());
     await(
         "the upgrade finishes",
         () -> assertEquals(Formats.HIGHEST, client.admin().finishUpgrade()));
@@ -293,7 +293,7 @@ final class DefinitionsUpgradeTest {
     assertEquals(List.of("one", "two", "three"), workload.copiedLines());
   }
 
-  /** The workload lacks the one new kind of release 5, KafkaSource. */
+  /** Only {@code ReleasedDataIT} has a KafkaSource. */
   private static Set<String> releasedKinds(String release) {
     String kinds =
         "ChangeSource Connector MergeQueue Segment Session Signal Sink Verification View";
@@ -391,6 +391,7 @@ final class DefinitionsUpgradeTest {
         .ignoreExceptionsMatching(
             e ->
                 Retryable.isTransientOrAbsent(e)
+                    || e instanceof StatusRuntimeException
                     || (e instanceof RefusedException refused
                         && refused.code() == ErrorCode.FORMAT_NOT_RAISED))
         .untilAsserted(assertion);

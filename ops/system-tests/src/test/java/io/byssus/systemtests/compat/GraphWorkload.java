@@ -3,13 +3,15 @@ package io.byssus.systemtests.compat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.byssus.client.ByssusClient;
-import io.byssus.client.IndexQuery;
 import io.byssus.client.Key;
 import io.byssus.demo.planners.PlannersGraph;
 import io.byssus.demo.planners.WebhookReceiver;
+import io.byssus.proto.views.v1.FindRequest;
+import io.byssus.proto.views.v1.ViewServiceGrpc;
 import io.byssus.systemtests.TestCluster;
 import io.byssus.systemtests.Topics;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -128,8 +130,13 @@ final class GraphWorkload implements AutoCloseable {
             client.signals().values("spending", "2").values()));
     assertEquals(
         isMember() ? List.of(50, total) : List.of(total, 50),
-        client.views().find("buyers", IndexQuery.of("by-total")).documents().stream()
-            .map(document -> PlannersGraph.json(document.json()).path("total").asInt())
+        ViewServiceGrpc.newBlockingStub(workload.channel())
+            .withWaitForReady()
+            .withDeadlineAfter(Duration.ofSeconds(30))
+            .find(FindRequest.newBuilder().setView("buyers").setIndex("by-total").build())
+            .getDocumentsList()
+            .stream()
+            .map(document -> PlannersGraph.json(document.getJson()).path("total").asInt())
             .toList(),
         "the index");
     assertEquals(

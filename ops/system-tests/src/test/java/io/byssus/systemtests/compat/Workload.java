@@ -1,5 +1,6 @@
 package io.byssus.systemtests.compat;
 
+import static com.google.protobuf.ByteString.copyFromUtf8;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -13,8 +14,15 @@ import io.byssus.cluster.JvmShape;
 import io.byssus.cluster.NodeRole;
 import io.byssus.demo.MergeQueueProject;
 import io.byssus.mariadb.EmbeddedMariaDb;
+import io.byssus.proto.kv.v1.IncrementRequest;
+import io.byssus.proto.kv.v1.KvServiceGrpc;
+import io.byssus.proto.kv.v1.PutRequest;
 import io.byssus.systemtests.TestCluster;
 import io.byssus.systemtests.Topics;
+import io.grpc.Channel;
+import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,6 +36,7 @@ import java.util.Map;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.awaitility.Awaitility;
 
 /**
  * One definition of every kind, and the outside systems that they use: a database, a git repository
@@ -101,6 +110,7 @@ final class Workload implements AutoCloseable {
 
   private final TestCluster cluster;
   private final ByssusClient client;
+  private final ManagedChannel channel;
   private final Path file;
   private final MergeQueueProject project;
   private final ChildProcess worker;
@@ -110,6 +120,10 @@ final class Workload implements AutoCloseable {
   Workload(TestCluster cluster, ByssusClient client) throws Exception {
     this.cluster = cluster;
     this.client = client;
+    channel =
+        NettyChannelBuilder.forTarget("dns:///" + cluster.processes().address("dispatcher-1"))
+            .usePlaintext()
+            .build();
     Path folder = cluster.directory();
     Files.writeString(folder.resolve("secrets/shop"), EmbeddedMariaDb.CAPTURE_PASSWORD);
     try (Topics topics = new Topics(cluster.kafka())) {
@@ -128,6 +142,26 @@ final class Workload implements AutoCloseable {
     return DEFINITIONS.formatted(
             database.port(), EmbeddedMariaDb.CAPTURE_USER, FileLinesConnector.class.getName(), file)
         + project.definition(QUEUE);
+  }
+
+  /** For calls that the SDK makes only in a form that some releases lack. */
+  Channel channel() {
+    return channel;
+  }
+
+  /** Writes a greeting, and a counter with the sum 41. */
+  void writePlainRecords() {
+    var kv = KvServiceGrpc.newBlockingStub(channel);
+    var put = PutRequest.newBuilder().setNamespace("plain").setValue(copyFromUtf8("hello"));
+    put.getKeyBuilder().setPartitionKey(copyFromUtf8("greeting")).setSortKey(copyFromUtf8("en"));
+    // A dispatcher that has just started refuses writes.
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .ignoreException(StatusRuntimeException.class)
+        .untilAsserted(() -> kv.put(put.build()));
+    var increment = IncrementRequest.newBuilder().setNamespace("plain").setDelta(41);
+    increment.getKeyBuilder().setPartitionKey(copyFromUtf8("counter"));
+    kv.increment(increment.build());
   }
 
   void sql(String... statements) {
@@ -206,6 +240,7 @@ final class Workload implements AutoCloseable {
 
   @Override
   public void close() {
+    channel.shutdownNow();
     try {
       worker.close();
     } finally {

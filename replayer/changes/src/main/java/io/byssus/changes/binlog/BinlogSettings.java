@@ -18,13 +18,9 @@ import java.util.stream.Stream;
 
 /**
  * The connector settings of a MariaDB or MySQL source. Any change restarts the running connectors,
- * and replayers of earlier releases read these settings during an upgrade.
+ * and replayers of the previous release read these settings during an upgrade.
  */
 public final class BinlogSettings {
-  /** Read only by replayers of earlier releases, which may run the task during an upgrade. */
-  private static final String TASK = "byssus.task";
-
-  private static final String RELEASED_TASK = "io.byssus.changes.mariadb.MariaDbTask";
 
   /** Above what the binlog's own ids and MariaDB's usual replicas have. */
   private static final long FIRST_SERVER_ID = 1L << 20;
@@ -56,7 +52,6 @@ public final class BinlogSettings {
       UnaryOperator<String> secrets,
       Map<String, String> kafka) {
     Map<String, String> config = debezium();
-    config.put(TASK, RELEASED_TASK);
     config.put("include.schema.changes", "true");
     config.put("bigint.unsigned.handling.mode", "precise");
     config.put("enable.time.adjuster", "false");

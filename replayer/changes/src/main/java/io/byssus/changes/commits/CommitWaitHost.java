@@ -36,8 +36,6 @@ import org.apache.kafka.clients.producer.Producer;
  * Serves {@code AwaitCommit}, with one {@link WaitLoop} for each namespace that callers wait for.
  */
 public final class CommitWaitHost implements AutoCloseable {
-  /** Capture of earlier formats does not read probes. */
-  private static final int FORMAT = 4;
 
   /** While capture is down, its callers must not take the places of all other calls. */
   private static final int MAX_CALLERS = 1_024;
@@ -94,12 +92,6 @@ public final class CommitWaitHost implements AutoCloseable {
   private NamespaceEntry namespace(String name) {
     ClusterImage map = context.map().get();
     NamespaceEntry namespace = map.namespace(name).orElseThrow(() -> map.namespaceNotFound(name));
-    if (map.format() < FORMAT) {
-      throw new ByssusException(
-          ErrorCode.FORMAT_NOT_RAISED,
-          "waiting for commits needs cluster format %d; run 'byssus admin finish-upgrade'"
-              .formatted(FORMAT));
-    }
     if (ClusterImage.isOwnName(namespace, name)) {
       throw WaitPlan.notDerived();
     }

@@ -64,9 +64,14 @@ public final class ClusterClients {
     }
   }
 
-  /** Returns the cluster's format, or the first one if nothing is registered. Does not block. */
+  /**
+   * Returns the cluster's format, or the lowest possible one if nothing is registered. Does not
+   * block.
+   */
   public static int format(Map<String, String> config) {
-    return find(connector(config)).map(found -> found.format.getAsInt()).orElse(Formats.FIRST);
+    return find(connector(config))
+        .map(found -> found.format.getAsInt())
+        .orElse(Formats.OLDEST_RUNNING);
   }
 
   private static Optional<Registration> find(String connector) {

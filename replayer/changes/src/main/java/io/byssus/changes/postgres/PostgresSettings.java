@@ -3,8 +3,6 @@ package io.byssus.changes.postgres;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.byssus.changes.database.ChangeStream;
-import io.byssus.changes.database.ClusterClients;
-import io.byssus.model.Formats;
 import io.byssus.model.XxHash64;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.tables.ChangeSourceSpec;
@@ -134,11 +132,6 @@ public final class PostgresSettings {
 
   ChangeTopics topics() {
     return ChangeStream.topics(config);
-  }
-
-  /** Whether changes may carry their logged values. This can become true while a task runs. */
-  boolean writesLoggedRows() {
-    return ClusterClients.format(config) >= Formats.LOGGED_ROWS;
   }
 
   PostgresOrigin origin() {

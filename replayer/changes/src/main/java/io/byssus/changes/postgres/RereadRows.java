@@ -22,7 +22,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -76,7 +75,6 @@ final class RereadRows {
 
   private final Catalog catalog;
   private final TableTracker tracker;
-  private final BooleanSupplier writesLoggedRows;
   private final ColumnsAhead columns = new ColumnsAhead();
 
   // Each of these maps to the LSN up to which changes are replaced.
@@ -89,11 +87,9 @@ final class RereadRows {
   private int keysPerRead = 16;
 
   /** Continues from a result of {@link #state}. */
-  RereadRows(
-      Catalog catalog, TableTracker tracker, BooleanSupplier writesLoggedRows, String state) {
+  RereadRows(Catalog catalog, TableTracker tracker, String state) {
     this.catalog = catalog;
     this.tracker = tracker;
-    this.writesLoggedRows = writesLoggedRows;
     this.state = state;
     someKeys.putAll(parse(state));
     allKeys.putAll(someKeys);
@@ -202,7 +198,6 @@ final class RereadRows {
       return taken.stream().map(Completed::unchanged).toList();
     }
     Map<Key, Current> current = read(session, last);
-    boolean logs = writesLoggedRows.getAsBoolean();
     // If the poll ends here, its cut can lie before the last transaction.
     long open = queue.isEmpty() ? received : taken.get(taken.size() - 1).lsn();
     List<Change> kept = new ArrayList<>();
@@ -219,7 +214,7 @@ final class RereadRows {
         merged.add(change.table().name().toString());
       }
       if (current.containsKey(key)) {
-        var run = new Run(key, logs && change.lsn() >= open);
+        var run = new Run(key, change.lsn() >= open);
         if (places.putIfAbsent(run, kept.size()) == null) {
           kept.add(change);
         }
@@ -229,18 +224,15 @@ final class RereadRows {
     noteAhead(session, last, current);
     List<Completed> completed = new ArrayList<>(Lists.transform(kept, Completed::unchanged));
     runEnds.forEach(
-        (place, end) ->
-            completed.set(place, replace(kept.get(place), end, current.get(key(end)), logs)));
+        (place, end) -> completed.set(place, replace(kept.get(place), end, current.get(key(end)))));
     return Collections.unmodifiableList(completed);
   }
 
   /** Replaces the changes of a {@link Run}, at the position of its first one. */
-  private Completed replace(Change first, Change end, Current current, boolean logs) {
+  private Completed replace(Change first, Change end, Current current) {
     long table = first.table().oid();
     LoggedRow logged = null;
-    if (!logs) {
-      columns.addAll(table, someKeys.get(table));
-    } else if (!current.isWrittenBy(end)) {
+    if (!current.isWrittenBy(end)) {
       logged = logged(end, current.row.columns());
     }
     if (first.lsn() != end.lsn()) {

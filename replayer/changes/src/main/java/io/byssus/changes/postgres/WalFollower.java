@@ -102,7 +102,7 @@ final class WalFollower implements AutoCloseable {
             versions, catalog.tables(session), obstacles, catalog.selection().hidesColumns());
     long startLsn = Long.parseLong(session.text("SELECT pg_current_wal_insert_lsn() - '0/0'"));
     changes = new Changes(tracker, catalog, session, startLsn);
-    reread = new RereadRows(catalog, tracker, settings::writesLoggedRows, offset.ahead());
+    reread = new RereadRows(catalog, tracker, offset.ahead());
     reports = new TrackerRecords(tracker, partition);
     replication = settings.connectForReplication();
     SenderKeepalive.limitTimeout(replication);

@@ -32,9 +32,6 @@ final class PredecessorCheck implements AutoCloseable {
   private static final Duration STOPPED_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration CATCH_UP_TIMEOUT = Duration.ofMinutes(3);
 
-  /** Capture of an earlier format may not respond to probes. */
-  private static final int PROBE_FORMAT = 4;
-
   @SuppressWarnings("InlineFormatString")
   private static final String REASON =
       "generation %d was stopped or behind when it was replaced, so subscribers and Iceberg tables"
@@ -126,9 +123,6 @@ final class PredecessorCheck implements AutoCloseable {
         .distinct()
         .flatMap(warning -> SkippedChanges.parse(warning).stream())
         .forEach(store::addWarning);
-    if (context.client().admin().describeCluster().format() < PROBE_FORMAT) {
-      return true;
-    }
     long startMs = CLOCK.millis();
     var source = TableGeneration.of(generation.definition(), old);
     progress = "waiting for generation %d to read the database's log".formatted(old.number());

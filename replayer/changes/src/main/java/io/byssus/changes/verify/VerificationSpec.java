@@ -82,11 +82,6 @@ public record VerificationSpec(
       return spec.reference(key, kind).optional().map(name -> new DefinitionName(kind, name));
     }
 
-    @Override
-    public Map<String, Integer> settingFormats(VerificationSpec spec) {
-      return spec.subject().kind().equals(TableInput.VIEW) ? Map.of("view", 4) : Map.of();
-    }
-
     /** The repair of a sink requests snapshots. */
     @Override
     public List<Permission> indirectNeeds(

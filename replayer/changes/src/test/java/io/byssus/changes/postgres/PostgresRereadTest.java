@@ -1,13 +1,11 @@
 package io.byssus.changes.postgres;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Maps;
 import io.byssus.changes.source.Capture.Written;
 import io.byssus.databases.PostgresProcess;
-import io.byssus.model.Formats;
 import io.byssus.ports.FreePorts;
 import io.byssus.tables.ColumnUse;
 import io.byssus.tables.Cut;
@@ -93,13 +91,6 @@ class PostgresRereadTest {
       var run = new Run(mirrors, schema, Seed.of("PostgresRereadTest").random());
       run.awaitLastCommit();
 
-      mirrors.format = Formats.LOGGED_ROWS - 1;
-      run.catchUp(false);
-      assertTrue(run.held > 0, "earlier releases need the table to be omitted");
-      assertFalse(mirrors.records.toString().contains("logged"));
-
-      mirrors.format = Formats.LOGGED_ROWS;
-      run.held = 0;
       run.catchUp(false);
       assertEquals(0, run.held);
       assertTrue(run.wrongWithoutOverlay > 0);

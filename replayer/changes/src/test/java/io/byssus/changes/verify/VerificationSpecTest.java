@@ -1,7 +1,6 @@
 package io.byssus.changes.verify;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -31,7 +30,6 @@ final class VerificationSpecTest {
   void itNamesEitherASinkOrAView() {
     var view = (VerificationSpec) read("Verification", "spec: {view: v}").spec();
     assertEquals(new DefinitionName("View", "v"), view.subject());
-    assertEquals(Map.of("view", 4), VerificationSpec.KIND.settingFormats(view));
     assertRefused("Verification", "spec: {every: 1h}", "exactly one");
     assertRefused("Verification", "spec: {view: v, sink: s}", "exactly one");
     assertRefused("Verification", "spec: {view: v, tables: [a.b]}", "only to a sink");
@@ -58,9 +56,6 @@ final class VerificationSpecTest {
     assertEquals(
         Map.of("maxSilence", 120L, "maxDeadLetters", 0L),
         AlertSettings.of(watched.yaml(), SinkKind.KIND));
-    assertTrue(
-        Definitions.hasBlock(read("Sink", "spec: {from: shop}, alerts: {}").yaml(), "alerts"));
-    assertFalse(Definitions.hasBlock(plain.yaml(), "alerts"));
     String stale = read("Sink", "spec: {from: shop}, alerts: {maxStaleness: 1m}").yaml();
     assertEquals(Map.of("maxStaleness", 60L), AlertSettings.of(stale, SinkKind.KIND));
     assertRefused("Sink", "spec: {from: shop}, alerts: {maxAge: 1m}", "maxAge");

@@ -75,17 +75,6 @@ public final class Definitions {
         });
   }
 
-  /** Whether a checked document has a block beside its spec, which earlier releases reject. */
-  public static boolean hasBlock(String yaml, String key) {
-    return readBlock(
-        yaml,
-        key,
-        document -> {
-          document.skip(key);
-          return document.hasKey(key);
-        });
-  }
-
   /** Reads one block of a checked document. */
   static <T> T readBlock(String yaml, String key, Function<Section, T> reader) {
     return ConfigReader.read(

@@ -11,7 +11,6 @@ import io.byssus.mergequeue.spec.MergeQueueSpec;
 import io.byssus.mergequeue.spec.RepositoryUrls;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
-import io.byssus.model.Formats;
 import io.byssus.model.GrpcErrors;
 import io.byssus.model.Permission;
 import io.byssus.proto.access.v1.Level;
@@ -159,10 +158,7 @@ public final class MergeQueueRouter implements BindableService, AutoCloseable {
       PeerChannel channel =
           channels.computeIfAbsent(
               asked, address -> PeerChannel.open(address, credentials, settings -> {}));
-      Channel forwarding =
-          map.get().format() < Formats.ACCESS_CONTROL
-              ? channel
-              : ClientInterceptors.intercept(channel, principal.forwarding());
+      Channel forwarding = ClientInterceptors.intercept(channel, principal.forwarding());
       context.run(
           () ->
               ClientCalls.asyncUnaryCall(

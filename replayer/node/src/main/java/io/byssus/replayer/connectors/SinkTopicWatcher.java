@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.byssus.clustermap.health.SkippedChanges;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
-import io.byssus.model.Formats;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.runtime.kafka.WriteOnceRecord;
@@ -80,10 +79,6 @@ final class SinkTopicWatcher implements AutoCloseable {
   }
 
   private void check() {
-    // A replayer of an earlier release would not delete the store.
-    if (context.format().getAsInt() < Formats.KAFKA_SOURCES) {
-      return;
-    }
     try (Topics topics = context.kafka().topics(context.clusterName(), INTERVAL)) {
       for (TopicDescription topic : topics.describe(names)) {
         String id = topic.topicId().toString();

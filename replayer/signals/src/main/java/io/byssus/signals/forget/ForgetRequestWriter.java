@@ -10,20 +10,12 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 
-/**
- * Adds users to the list of {@link ForgottenUsers}.
- *
- * @param clusterFormat the cluster's format now
- */
-public record ForgetRequestWriter(
-    KafkaClients kafka, Supplier<String> clusterName, IntSupplier clusterFormat, Clock clock) {
-  /** Replayers of earlier formats ignore the list. */
-  private static final int FORMAT = 3;
+/** Adds users to the list of {@link ForgottenUsers}. */
+public record ForgetRequestWriter(KafkaClients kafka, Supplier<String> clusterName, Clock clock) {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration WRITE_TIME = Duration.ofSeconds(1);
@@ -34,16 +26,9 @@ public record ForgetRequestWriter(
    * Stores the request.
    *
    * @return the time up to which the users' events do not count, a few seconds from now
-   * @throws ByssusException FORMAT_NOT_RAISED or LOG_UNAVAILABLE
+   * @throws ByssusException LOG_UNAVAILABLE
    */
   public long forget(List<String> users) {
-    if (clusterFormat.getAsInt() < FORMAT) {
-      throw new ByssusException(
-          ErrorCode.FORMAT_NOT_RAISED,
-          "forgetting users needs cluster format "
-              + FORMAT
-              + "; upgrade all processes, then run 'byssus admin finish-upgrade'");
-    }
     String topic = ForgottenUsers.partition(clusterName.get()).topic();
     try (Topics topics = kafka.topics(clusterName.get(), TIMEOUT);
         var producer = kafka.producer("byssus-forget", TIMEOUT, Map.of())) {

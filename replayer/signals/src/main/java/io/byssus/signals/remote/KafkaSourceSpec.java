@@ -5,12 +5,10 @@ import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.Endpoints;
 import io.byssus.definitions.Needs;
 import io.byssus.model.Alert;
-import io.byssus.model.Formats;
 import io.byssus.proto.definitions.v1.Endpoint;
 import io.byssus.runtime.config.Section;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -76,11 +74,6 @@ public record KafkaSourceSpec(
     @Override
     public Needs needs(String name, KafkaSourceSpec spec) {
       return spec.cluster.needs();
-    }
-
-    @Override
-    public Map<String, Integer> settingFormats(KafkaSourceSpec spec) {
-      return Map.of("kind", Formats.KAFKA_SOURCES);
     }
 
     @Override

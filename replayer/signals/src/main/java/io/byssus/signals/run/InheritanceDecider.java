@@ -16,8 +16,6 @@ import java.util.Set;
 
 /** Decides the {@link Inheritance} of a generation before it first runs. */
 record InheritanceDecider(Topics topics, ReplayerContext context, Clock clock) {
-  /** Replayers of earlier formats would process events before the results are copied. */
-  private static final int FORMAT = 4;
 
   /**
    * Returns the generation's decision, and makes it if there is none. Call it before the result
@@ -55,16 +53,7 @@ record InheritanceDecider(Topics topics, ReplayerContext context, Clock clock) {
             .loss(spec)
             .map(loss -> decision(from, loss, obstacle(names, spec, from)))
             .orElse(Inheritance.NONE);
-    if (context.client().admin().describeCluster().format() >= FORMAT) {
-      return decision.propose(names, topics, context.kafka());
-    }
-    if (decision.inherits()) {
-      throw new IllegalStateException(
-          ("inheriting the results of generation %d needs cluster format %d; upgrade all"
-                  + " processes, then run 'byssus admin finish-upgrade'")
-              .formatted(from, FORMAT));
-    }
-    return Inheritance.NONE;
+    return decision.propose(names, topics, context.kafka());
   }
 
   private Inheritance decision(int from, String loss, Optional<String> obstacle) {

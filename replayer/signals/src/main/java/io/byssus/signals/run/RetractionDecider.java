@@ -19,8 +19,6 @@ import java.util.stream.Collectors;
 
 /** Decides the {@link Retraction} of a generation before it first runs. See decision 0068. */
 record RetractionDecider(Topics topics, ReplayerContext context) {
-  /** Replayers of earlier formats would run another topology in the same group. */
-  private static final int FORMAT = 4;
 
   /**
    * Returns the generation's decision, and makes it if there is none. Call it before the result
@@ -37,11 +35,7 @@ record RetractionDecider(Topics topics, ReplayerContext context) {
     if (existing.contains(names.results())) {
       return existing.contains(names.retraction()) ? read(names, decision(names)) : Retraction.NONE;
     }
-    // Both outcomes are stored, because the format can be raised between two replayers' starts.
-    Retraction proposal =
-        context.client().admin().describeCluster().format() >= FORMAT
-            ? Retraction.of(spec, name -> input(name, inputs).count() > 0)
-            : Retraction.NONE;
+    Retraction proposal = Retraction.of(spec, name -> input(name, inputs).count() > 0);
     Map<String, Object> fields =
         Map.of("enabled", proposal.enabled(), "evicting", List.copyOf(proposal.evicting()));
     return parse(decision(names).propose(JsonValues.write(fields)));
@@ -60,12 +54,9 @@ record RetractionDecider(Topics topics, ReplayerContext context) {
     return decision.enabled() || !Retraction.appliesTo(spec)
         ? Optional.empty()
         : Optional.of(
-            ("this generation started before the cluster had format %d, so it keeps an event even"
-                    + " if the signal that it reads corrects or deletes the result. To rebuild it,"
-                    + " run 'byssus admin finish-upgrade' if the upgrade is not finished, and then"
-                    + " apply a changed definition, for example with another number of"
-                    + " 'partitions'")
-                .formatted(FORMAT));
+            "this generation started before the cluster had format 4, so it keeps an event even if"
+                + " the signal that it reads corrects or deletes the result. To rebuild it, apply a"
+                + " changed definition, for example with another number of 'partitions'");
   }
 
   private SignalSpec input(String name, Map<DefinitionName, Integer> inputs) {

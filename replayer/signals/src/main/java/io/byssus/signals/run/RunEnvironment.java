@@ -1,6 +1,5 @@
 package io.byssus.signals.run;
 
-import io.byssus.client.ByssusClientException;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.model.Formats;
 import io.byssus.replayer.streams.StreamsSettings;
@@ -14,17 +13,9 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntToLongFunction;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The environment of a topology in a replayer. */
 final class RunEnvironment implements Environment {
-  private static final Logger log = LoggerFactory.getLogger(RunEnvironment.class);
-
-  /** The first cluster format whose replayers keep an entry per event. */
-  private static final int ENTRIES_FORMAT = 3;
-
-  private static final Duration FORMAT_INTERVAL = Duration.ofSeconds(5);
 
   /** Short enough that {@link #refreshForgotten} normally finds the list current. */
   private static final Duration REFRESH_AGE = ForgottenUsers.MAX_AGE.dividedBy(4);
@@ -36,10 +27,8 @@ final class RunEnvironment implements Environment {
   private volatile Topics topics;
   private volatile boolean closed;
   private volatile EventSpec spec;
-  private volatile boolean keepsRows = true;
   private volatile boolean hasDeadLetterTopic;
   private final ThreadLocal<Long> polledNanos = ThreadLocal.withInitial(System::nanoTime);
-  private long nextFormatCheck = System.nanoTime();
 
   RunEnvironment(
       ReplayerContext context,
@@ -53,21 +42,13 @@ final class RunEnvironment implements Environment {
   }
 
   /**
-   * Reads the forgotten users and the cluster's format. For one thread.
+   * Reads the forgotten users. For one thread.
    *
    * @param opened stays open while the application runs
    */
   void update(Topics opened) {
     topics = opened;
     forgotten.refresh(REFRESH_AGE, context.kafka(), topics, context.clusterName());
-    if (keepsRows && System.nanoTime() - nextFormatCheck >= 0) {
-      try {
-        keepsRows = context.client().admin().describeCluster().format() < ENTRIES_FORMAT;
-      } catch (ByssusClientException e) {
-        log.info("Failed to read the cluster's format; will retry: {}", e.getMessage());
-      }
-      nextFormatCheck = System.nanoTime() + FORMAT_INTERVAL.toNanos();
-    }
   }
 
   @Override
@@ -93,11 +74,6 @@ final class RunEnvironment implements Environment {
   @Override
   public boolean publishesLatest() {
     return !spec.publishesEveryChange();
-  }
-
-  @Override
-  public boolean keepsRows() {
-    return keepsRows;
   }
 
   @Override

@@ -3,7 +3,6 @@ package io.byssus.signals.spec;
 import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.Needs;
 import io.byssus.expressions.ValueType;
-import io.byssus.model.Formats;
 import io.byssus.runtime.config.Section;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.cuts.Atomicity;
@@ -219,23 +218,6 @@ public record AggregateSpec(
     @Override
     public Needs needs(String name, AggregateSpec spec) {
       return spec.hasItems() ? spec.needs(name).serves(items(name)) : spec.needs(name);
-    }
-
-    @Override
-    public Map<String, Integer> settingFormats(AggregateSpec spec) {
-      Map<String, Integer> shared = super.settingFormats(spec);
-      if (shared.values().stream().anyMatch(format -> format > TableInput.FORMAT)) {
-        return shared;
-      }
-      if (spec.isOverTable()) {
-        return spec.hasItems()
-            ? Map.of("keepFor", Formats.TYPES)
-            : Map.of("from", TableInput.FORMAT);
-      }
-      boolean extended =
-          spec.over().stream().anyMatch(window -> window.name().equals(ALL))
-              || spec.values().stream().anyMatch(value -> !value.over().isEmpty());
-      return Map.of("over", extended ? Formats.TYPES : TableInput.FORMAT);
     }
 
     @Override

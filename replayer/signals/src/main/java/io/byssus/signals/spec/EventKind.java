@@ -6,12 +6,10 @@ import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.Endpoints;
 import io.byssus.definitions.Needs;
 import io.byssus.model.Alert;
-import io.byssus.model.Formats;
 import io.byssus.proto.definitions.v1.Endpoint;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.DerivedTable;
 import io.byssus.tables.TableInput;
-import io.byssus.tables.cuts.Atomicity;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -47,23 +45,6 @@ abstract class EventKind<T extends EventSpec> implements DefinitionKind<T> {
   @Override
   public List<Alert> alerts() {
     return List.of(Alert.LAG, Alert.STALENESS, Alert.SILENCE, Alert.DEAD_LETTERS);
-  }
-
-  @Override
-  public Map<String, Integer> settingFormats(T spec) {
-    if (spec.publishing().isPresent()) {
-      return Map.of(Publishing.KEY, Formats.LATEST_RESULTS);
-    }
-    if (spec.sources().stream().anyMatch(source -> source.copied().isPresent())) {
-      return Map.of("topic: SOURCE/TOPIC", Formats.KAFKA_SOURCES);
-    }
-    if (spec.atomicity().isPresent()) {
-      return Map.of(Atomicity.KEY, Formats.GATES);
-    }
-    if (spec.readsS3()) {
-      return Map.of("s3", Formats.S3_HISTORY);
-    }
-    return spec.tables().isEmpty() ? Map.of() : Map.of("from", TableInput.FORMAT);
   }
 
   @Override

@@ -5,9 +5,7 @@ import io.byssus.runtime.config.Section;
 import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -37,8 +35,6 @@ public record SessionSpec(
 
   static final Duration SHORTEST = Duration.ofMillis(1);
   static final Duration LONGEST = Duration.ofDays(366);
-  private static final int FUNCTIONS_FORMAT = 4;
-  private static final int CALENDAR_FORMAT = 4;
 
   public SessionSpec {
     values = List.copyOf(values);
@@ -90,18 +86,6 @@ public record SessionSpec(
     @Override
     public String name() {
       return NAME;
-    }
-
-    @Override
-    public Map<String, Integer> settingFormats(SessionSpec spec) {
-      Map<String, Integer> formats = new TreeMap<>(super.settingFormats(spec));
-      if (spec.windows().orElse(null) instanceof CalendarWindows) {
-        formats.put("calendar", CALENDAR_FORMAT);
-      }
-      if (spec.values().stream().anyMatch(value -> value.function().needsFormat4())) {
-        formats.put("compute", FUNCTIONS_FORMAT);
-      }
-      return formats;
     }
 
     @Override

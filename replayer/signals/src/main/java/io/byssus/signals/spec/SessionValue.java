@@ -48,11 +48,6 @@ public record SessionValue(
     MIN,
     /** The largest number or text. */
     MAX;
-
-    /** Whether earlier releases cannot compute it. */
-    boolean needsFormat4() {
-      return compareTo(LAST) > 0;
-    }
   }
 
   /** Reports too many values, and names that are used twice or by the built-in fields. */

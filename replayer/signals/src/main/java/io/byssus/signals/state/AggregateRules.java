@@ -12,7 +12,6 @@ import io.byssus.signals.state.Step.Row;
 import io.byssus.signals.values.AggregateRow;
 import io.byssus.signals.values.SessionInputs;
 import io.byssus.tables.RowKey;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.ToLongFunction;
 
@@ -247,11 +246,5 @@ public final class AggregateRules extends Rules {
 
   private static Row totalsRow(KeyState state) {
     return Row.of(ROWS_TABLE, state.key, "");
-  }
-
-  /** No release that reads rows can run an Aggregate. */
-  @Override
-  Optional<KeptEvent> toRow(KeptEvent event) {
-    return Optional.empty();
   }
 }

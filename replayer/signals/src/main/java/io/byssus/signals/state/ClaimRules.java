@@ -8,7 +8,6 @@ import io.byssus.signals.state.Section.Entry;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.ToLongFunction;
 
 /**
@@ -154,11 +153,5 @@ public final class ClaimRules extends Rules {
 
   private boolean isForgotten(Stored stored) {
     return !stored.owner().isEmpty() && stored.knownMs() <= forgottenMs.applyAsLong(stored.owner());
-  }
-
-  /** No release that reads rows can run a generation with claims. */
-  @Override
-  Optional<KeptEvent> toRow(KeptEvent event) {
-    return Optional.empty();
   }
 }

@@ -12,12 +12,6 @@ public interface Environment {
   long time(int partition);
 
   /**
-   * Whether a replayer of release 262c6f7 may still take over, so that {@link LegacyRow}s must be
-   * written too. Never true again once it was false.
-   */
-  boolean keepsRows();
-
-  /**
    * Whether a row that cannot be evaluated may be stored as a failure. Release 5 misreads that
    * state, and its replayers can take over until the upgrade is finished.
    */

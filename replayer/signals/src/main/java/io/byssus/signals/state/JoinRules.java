@@ -363,8 +363,7 @@ public final class JoinRules extends Rules {
     return stored.knownMs() <= forgottenMs.applyAsLong(stored.user());
   }
 
-  @Override
-  String userInRow(KeptEvent event) {
+  private String userInRow(KeptEvent event) {
     return (String) value.parse(event).get(USER);
   }
 

@@ -1,29 +1,22 @@
 package io.byssus.signals.state;
 
-import io.byssus.replayer.streams.Encoder;
-import io.byssus.replayer.streams.Keys;
 import io.byssus.signals.spec.SignalKey;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 
 /**
  * The state of a key in cluster format 2: one value with all its events, stored under the key
- * itself. See decision 0037 for how it is converted and why it is still written during an upgrade.
+ * itself. See decision 0037 for how it is converted.
  */
 final class LegacyRow {
-  /** The size beyond which release 262c6f7 adds no event. */
-  private static final int MAX_BYTES = 256 << 10;
 
   /** Events up to this time are refused, because that release dropped others that they need. */
   private long sealedMs = Long.MIN_VALUE;
 
   private long reachedMs;
   private long timerMs;
-  private int bytes;
   private final List<KeptEvent> events = new ArrayList<>();
 
   static LegacyRow read(byte[] stored) {
@@ -35,38 +28,7 @@ final class LegacyRow {
     while (in.hasRemaining()) {
       row.events.add(KeptEvent.read(in));
     }
-    row.bytes = stored.length;
     return row;
-  }
-
-  /** The row with the times of a state. */
-  byte[] toBytes(KeyState state) {
-    Encoder out = new Encoder().putLong(state.reachedMs).putLong(state.timerMs);
-    out.putLong(state.sealedMs);
-    events.forEach(event -> event.write(out));
-    return out.toBytes();
-  }
-
-  /** Adds an event if there is room. */
-  void add(KeptEvent event, Rules rules) {
-    if (bytes + event.toBytes().length > MAX_BYTES) {
-      return;
-    }
-    Comparator<KeptEvent> order =
-        Comparator.comparingLong(KeptEvent::timeMs)
-            .thenComparing(KeptEvent::id)
-            .thenComparingInt(KeptEvent::kind)
-            .thenComparing(rules::userInRow);
-    int index = Collections.binarySearch(events, event, order);
-    if (index >= 0) {
-      events.set(index, event);
-    } else {
-      events.add(-index - 1, event);
-    }
-    if (events.size() > rules.maxEventsInRow()) {
-      // Not the first in the row's order: the row must list the results that exist.
-      events.remove(Collections.min(events, Comparator.comparing(KeptEvent::position, Keys.ORDER)));
-    }
   }
 
   /**

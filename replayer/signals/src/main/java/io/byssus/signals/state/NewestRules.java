@@ -9,7 +9,6 @@ import io.byssus.signals.state.Section.Entry;
 import io.byssus.signals.state.Step.Result;
 import io.byssus.signals.state.Step.Row;
 import java.util.List;
-import java.util.Optional;
 
 /** Keeps the newest signals of each user. {@link KeyState#counter} is their number. */
 public final class NewestRules extends Rules {
@@ -73,11 +72,6 @@ public final class NewestRules extends Rules {
     }
   }
 
-  @Override
-  Optional<KeptEvent> toRow(KeptEvent event) {
-    return Optional.of(event.withValue(""));
-  }
-
   /** The row lists the results that exist; at equal times, that release may have kept others. */
   @Override
   void addRow(KeyState state, List<KeptEvent> events, Step step) {
@@ -86,10 +80,5 @@ public final class NewestRules extends Rules {
       step.continueLater();
     }
     super.addRow(state, events, step);
-  }
-
-  @Override
-  int maxEventsInRow() {
-    return count;
   }
 }

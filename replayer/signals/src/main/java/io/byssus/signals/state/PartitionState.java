@@ -6,7 +6,6 @@ import io.byssus.replayer.streams.SortedStore;
 import io.byssus.replayer.streams.Timers;
 import io.byssus.signals.spec.SignalKey;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -29,8 +28,6 @@ public final class PartitionState {
   /** Holds {@link #deferredMs} until the timers up to that time have fired. */
   private static final byte[] DEFERRED = {(byte) 0xFE, 1};
 
-  private static final long FORMAT_CHECK_MS = Duration.ofSeconds(10).toMillis();
-
   /** Limits the memory of scans. Further keys with long lists take turns. */
   private static final int MAX_SCANS = 2;
 
@@ -44,14 +41,8 @@ public final class PartitionState {
   private final BiConsumer<String, Step> output;
   private final Map<String, JoinedValue.Scan> scans = new HashMap<>();
 
-  /** False once all rows are converted and no more are written. */
-  private boolean hasRows = true;
-
-  /** The key at which the conversion of rows continues; null after a pass. */
+  /** The key at which the conversion of rows continues; null once all are converted. */
   private byte[] nextRow = Keys.FIRST;
-
-  /** Whether the current or last pass leaves the rows in place. */
-  private boolean passKeepsRows;
 
   private long deferredMs;
 
@@ -85,12 +76,11 @@ public final class PartitionState {
     this.store = store;
     this.timers = new Timers(timers);
     this.output = output;
-    this.passKeepsRows = environment.keepsRows();
     this.scrub = new Scrub(store);
     byte[] deferred = store.get(DEFERRED);
     this.deferredMs = deferred == null ? Long.MIN_VALUE : Keys.number(deferred);
     if (store.firstKey(nextRow, AFTER_ROWS) == null) {
-      endPass();
+      nextRow = null;
     }
   }
 
@@ -109,9 +99,6 @@ public final class PartitionState {
     Update update = apply(key, event, timestampMs, null, commit);
     if (update == null) {
       return;
-    }
-    if (update.row != null) {
-      rules.toRow(event).ifPresent(kept -> update.row.add(kept, rules));
     }
     update.commit();
     if (update.step.deferredMs > deferredMs && update.state.timerMs <= update.step.deferredMs) {
@@ -193,8 +180,8 @@ public final class PartitionState {
   }
 
   /** When {@link #work} is needed if it is not behind; {@link Step#NEVER} if not at all. */
-  public long dueMs(long systemTimeMs) {
-    return Math.min(timers.firstMs(), hasRows ? systemTimeMs + FORMAT_CHECK_MS : Step.NEVER);
+  public long dueMs() {
+    return timers.firstMs();
   }
 
   /** The time before which it has no work that can change a result; 0 if it has some now. */
@@ -266,26 +253,17 @@ public final class PartitionState {
   }
 
   private boolean isConverting() {
-    if (hasRows && nextRow == null && !environment.keepsRows()) {
-      nextRow = Keys.FIRST;
-      passKeepsRows = false;
-    }
     return nextRow != null;
   }
 
   private void convertNextRow(long systemTimeMs) {
     byte[] key = store.firstKey(nextRow, AFTER_ROWS);
     if (key == null) {
-      endPass();
+      nextRow = null;
     } else {
       new Update(key, systemTimeMs).commitOrDelete();
       nextRow = Keys.after(key);
     }
-  }
-
-  private void endPass() {
-    nextRow = null;
-    hasRows = passKeepsRows;
   }
 
   private void scrubKey(byte[] key, long systemTimeMs) {
@@ -311,15 +289,12 @@ public final class PartitionState {
     private KeyState state;
     private Step step;
 
-    /** Null unless rows are still written. */
-    private LegacyRow row;
-
     Update(byte[] key, long timestampMs) {
       this.key = key;
       begin(timestampMs);
       timerBeforeMs = state.timerMs;
       long forgottenMs = forgottenMs(key);
-      if (hasRows) {
+      if (isConverting()) {
         readRow(timestampMs, forgottenMs != Long.MIN_VALUE);
       }
       if (forgottenMs > state.forgottenMs && !state.isNew()) {
@@ -336,16 +311,14 @@ public final class PartitionState {
     }
 
     private void readRow(long timestampMs, boolean forgotten) {
-      boolean keep = environment.keepsRows();
       byte[] stored = store.get(key);
-      LegacyRow read = stored == null ? new LegacyRow() : LegacyRow.read(stored);
-      row = keep ? read : null;
       if (stored == null) {
         return;
       }
       if (state.isNew() || state.rowHash != XxHash64.hash(stored, 0)) {
         KeyState scratch = new KeyState(store, key, time());
-        read.convert(rules, scratch, state, settings.latestMs().getAsLong(), step);
+        LegacyRow.read(stored)
+            .convert(rules, scratch, state, settings.latestMs().getAsLong(), step);
         if (forgotten) {
           step.results().values().removeIf(Objects::nonNull);
           step.problems().clear();
@@ -353,23 +326,13 @@ public final class PartitionState {
         commit();
         begin(timestampMs);
       }
-      if (!keep) {
-        store.put(key, null);
-      }
+      store.put(key, null);
     }
 
     void commit() {
       if (step.dueMs() < state.timerMs) {
         timers.move(key, state.timerMs, step.dueMs());
         state.timerMs = step.dueMs();
-      }
-      if (row != null) {
-        byte[] bytes = row.toBytes(state);
-        long hash = XxHash64.hash(bytes, 0);
-        if (hash != state.rowHash) {
-          store.put(key, bytes);
-          state.rowHash = hash;
-        }
       }
       state.commit();
       finish(state.timerMs);
@@ -384,7 +347,7 @@ public final class PartitionState {
 
     /** Like {@link #commit}, but leaves nothing of a key that has no entries. */
     void commitOrDelete() {
-      if (row != null || state.hasEntries()) {
+      if (state.hasEntries()) {
         commit();
       } else {
         timers.move(key, state.timerMs, Step.NEVER);

@@ -2,7 +2,6 @@ package io.byssus.signals.state;
 
 import io.byssus.signals.spec.SessionSpec;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Computes the results of one kind of definition incrementally. Once all pending work is done, the
@@ -58,21 +57,6 @@ public abstract class Rules {
 
   /** Deletes the events of forgotten users, if keys are not users. */
   void scrub(KeyState state, Step step) {}
-
-  /** The event as a {@link LegacyRow} holds it; empty if it cannot. */
-  Optional<KeptEvent> toRow(KeptEvent event) {
-    return Optional.of(event);
-  }
-
-  /** Distinguishes events of a {@link LegacyRow} that have the same time, id and kind. */
-  String userInRow(KeptEvent event) {
-    return "";
-  }
-
-  /** The number of newest events that a {@link LegacyRow} holds. */
-  int maxEventsInRow() {
-    return Integer.MAX_VALUE;
-  }
 
   /** Adds the events of a {@link LegacyRow}. */
   void addRow(KeyState state, List<KeptEvent> events, Step step) {

@@ -11,8 +11,6 @@ import io.byssus.signals.state.Step.Result;
 import io.byssus.signals.state.Step.Row;
 import io.byssus.signals.values.SessionInputs;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.IntStream;
 
 /**
  * What sessions and windows share: a {@link Summary} for each, which closes and expires by time.
@@ -208,13 +206,6 @@ abstract class SummaryRules extends Rules {
       step.spend(entry.value().length);
     }
     state.section(EVENTS).deleteBefore(firstNeeded, step);
-  }
-
-  @Override
-  final Optional<KeptEvent> toRow(KeptEvent event) {
-    SessionInputs inputs = SessionInputs.parse(event.value());
-    boolean complete = IntStream.range(0, values.size()).allMatch(i -> inputs.get(i) != null);
-    return complete ? Optional.of(event) : Optional.empty();
   }
 
   @Override

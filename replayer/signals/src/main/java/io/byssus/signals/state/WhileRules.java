@@ -8,7 +8,6 @@ import io.byssus.signals.state.Section.Entry;
 import io.byssus.signals.values.Failures;
 import java.nio.ByteBuffer;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * Makes a user a member while at least one of the user's rows matches. An event's id is its row's
@@ -178,11 +177,5 @@ public final class WhileRules extends Rules {
   @Override
   void withdraw(KeyState state, long forgottenMs, Step step) {
     segment.withdraw(state, forgottenMs, step);
-  }
-
-  /** No release that reads rows can run such a segment. */
-  @Override
-  Optional<KeptEvent> toRow(KeptEvent event) {
-    return Optional.empty();
   }
 }

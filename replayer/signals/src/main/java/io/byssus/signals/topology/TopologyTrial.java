@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Headers;
@@ -31,6 +32,7 @@ import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.TestInputTopic;
 import org.apache.kafka.streams.TestOutputTopic;
 import org.apache.kafka.streams.TopologyTestDriver;
+import org.apache.kafka.streams.state.KeyValueBytesStoreSupplier;
 import org.apache.kafka.streams.state.KeyValueStore;
 import org.apache.kafka.streams.test.TestRecord;
 
@@ -47,7 +49,6 @@ public final class TopologyTrial implements AutoCloseable {
   private final DueTimes dueTimes = new DueTimes();
   private long nowMs = Long.MIN_VALUE;
   private long wallMs;
-  private boolean keepsRows;
   private boolean marksFailures = true;
   private BooleanSupplier publishesLatest = () -> false;
   private BooleanSupplier commits = () -> true;
@@ -77,11 +78,18 @@ public final class TopologyTrial implements AutoCloseable {
    * @param state an empty folder
    */
   public TopologyTrial(SignalPlan plan, Path state) {
-    this(plan, state, PartitionState.STEP_BUDGET, false);
+    this(plan, state, PartitionState.STEP_BUDGET);
   }
 
-  TopologyTrial(SignalPlan plan, Path state, int stepBudget, boolean keepsRows) {
-    this.keepsRows = keepsRows;
+  TopologyTrial(SignalPlan plan, Path state, int stepBudget) {
+    this(plan, state, stepBudget, TrialStores::of);
+  }
+
+  TopologyTrial(
+      SignalPlan plan,
+      Path state,
+      int stepBudget,
+      Function<String, KeyValueBytesStoreSupplier> stores) {
     this.plan = plan;
     var settings = new Properties();
     settings.put(StreamsConfig.APPLICATION_ID_CONFIG, APPLICATION);
@@ -93,7 +101,7 @@ public final class TopologyTrial implements AutoCloseable {
                 new TrialEnvironment(),
                 new EventCounts(),
                 new SignalTopology.Options(
-                    stepBudget, TrialStores::of, stateful::add, () -> commits.getAsBoolean())),
+                    stepBudget, stores, stateful::add, () -> commits.getAsBoolean())),
             settings,
             Instant.EPOCH);
     var out = new ByteArraySerializer();
@@ -172,11 +180,6 @@ public final class TopologyTrial implements AutoCloseable {
       driver.advanceWallClockTime(Duration.ZERO);
       commits = usual;
     }
-  }
-
-  /** Ends {@link Environment#keepsRows}. */
-  void finishUpgrade() {
-    keepsRows = false;
   }
 
   /** Sets {@link Environment#marksFailures}. */
@@ -303,11 +306,6 @@ public final class TopologyTrial implements AutoCloseable {
     @Override
     public boolean publishesLatest() {
       return publishesLatest.getAsBoolean();
-    }
-
-    @Override
-    public boolean keepsRows() {
-      return keepsRows;
     }
 
     @Override

@@ -258,7 +258,7 @@ final class UserStep implements Processor<byte[], byte[], byte[], Outgoing>, Wor
 
   @Override
   public long dueMs(long nowMs) {
-    return state.isBehind() ? 0 : state.dueMs(nowMs);
+    return state.isBehind() ? 0 : state.dueMs();
   }
 
   @Override

@@ -9,7 +9,6 @@ import io.byssus.clustermap.health.SkippedChanges;
 import io.byssus.definitions.yaml.Definitions;
 import io.byssus.runtime.config.ConfigException;
 import io.byssus.signals.remote.CopyWarnings.Cause;
-import io.byssus.signals.spec.AggregateSpec;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -63,16 +62,6 @@ class CopyRulesTest {
     assertEquals(
         List.of(new SkippedChanges(0, 1_000, "expired").warning(), large), restored.shown(100_000));
     assertEquals(List.of(large), restored.shown(Duration.ofDays(7).toMillis() + 1_000));
-  }
-
-  @Test
-  void anAggregateOfACopyNeedsTheFormatOfCopies() {
-    String yaml =
-        "{apiVersion: byssus/v1, kind: Aggregate, metadata: {name: a}, spec: {topic: web/clicks,"
-            + " over: [1h]}}";
-    assertEquals(
-        Map.of("topic: SOURCE/TOPIC", 5),
-        AggregateSpec.KIND.settingFormats(Definitions.readStored(yaml, AggregateSpec.KIND)));
   }
 
   @Test

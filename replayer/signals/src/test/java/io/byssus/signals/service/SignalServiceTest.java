@@ -19,7 +19,6 @@ import io.byssus.proto.internal.v1.ClusterMap;
 import io.byssus.proto.internal.v1.ListStoredDefinitionsResponse;
 import io.byssus.proto.kv.v1.Consistency;
 import io.byssus.proto.kv.v1.ResultCondition;
-import io.byssus.proto.signals.v1.ForgetUsersRequest;
 import io.byssus.proto.signals.v1.GetCurrentRequest;
 import io.byssus.proto.signals.v1.GetValuesRequest;
 import io.byssus.proto.signals.v1.ListMembersRequest;
@@ -60,7 +59,7 @@ final class SignalServiceTest {
           noKafka,
           () -> "test",
           unreachable,
-          new ForgetRequestWriter(noKafka, () -> "test", () -> 2, Clock.systemUTC()));
+          new ForgetRequestWriter(noKafka, () -> "test", Clock.systemUTC()));
 
   @AfterEach
   void close() {
@@ -235,14 +234,6 @@ final class SignalServiceTest {
       ResultCondition.Code code, String reason, ResultCondition condition) {
     assertEquals(code, condition.getCode());
     assertTrue(condition.getReason().startsWith(reason), condition::getReason);
-  }
-
-  @Test
-  void usersAreNotForgottenWhileAnOlderReplayerMayRun() {
-    ForgetUsersRequest request = ForgetUsersRequest.newBuilder().addUsers("ada").build();
-    ByssusException refusal =
-        assertThrows(ByssusException.class, () -> service.forgetUsers(request));
-    assertEquals(ErrorCode.FORMAT_NOT_RAISED, refusal.code());
   }
 
   @Test

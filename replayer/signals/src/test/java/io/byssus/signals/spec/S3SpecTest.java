@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.byssus.definitions.yaml.Definitions;
 import io.byssus.runtime.config.ConfigException;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -42,9 +41,8 @@ final class S3SpecTest {
   }
 
   @Test
-  void itNeedsFormat5() {
+  void anAggregateAcceptsIt() {
     var aggregate = (AggregateSpec) read("Aggregate", LAKE + ", over: [1d]");
-    assertEquals(Map.of("s3", 5), AggregateSpec.KIND.settingFormats(aggregate));
     assertEquals(List.of(), AggregateSpec.KIND.refusals(aggregate));
   }
 

@@ -38,17 +38,8 @@ final class SessionSpecTest {
   }
 
   @Test
-  void onlyCalendarWindowsNeedFormat4() {
-    assertEquals(
-        Map.of("calendar", 4),
-        SessionSpec.KIND.settingFormats(read("calendar: {unit: day, timeZone: UTC}")));
-    assertEquals(Map.of(), SessionSpec.KIND.settingFormats(read("windows: {size: 1d}")));
-  }
-
-  @Test
-  void publishNeedsFormat5AndNoRebuildAndWarnsReadersOfChanges() {
+  void publishNeedsNoRebuildAndWarnsReadersOfChanges() {
     SessionSpec latest = read("gap: 1h, publish: latest");
-    assertEquals(Map.of("publish", 5), SessionSpec.KIND.settingFormats(latest));
     assertTrue(SessionSpec.KIND.buildsSame(latest, read("gap: 1h")));
     assertFalse(SessionSpec.KIND.buildsSame(latest, read("gap: 2h, publish: latest")));
     assertTrue(warnings("gap: 1h, publish: latest").get(0).contains("do not receive every change"));

@@ -10,7 +10,6 @@ import io.byssus.definitions.Needs;
 import io.byssus.definitions.yaml.Definitions;
 import io.byssus.signals.trial.DefinitionTrial;
 import io.byssus.tables.ChangeSourceSpec;
-import io.byssus.tables.TableInput;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -52,12 +51,11 @@ final class TableSourceTest {
   }
 
   @Test
-  void tablesNeedAFormatAndPermissionsAndAppearInTheGraph() {
+  void tablesNeedPermissionsAndAppearInTheGraph() {
     SignalSpec spec =
         Definitions.readStored(
             yaml("Signal", "sources: [{from: shop, table: shop.a}, {from: Segment/b}]"),
             SignalSpec.KIND);
-    assertEquals(Map.of("from", TableInput.FORMAT), SignalSpec.KIND.settingFormats(spec));
     assertEquals(List.of(Endpoints.table("shop", "shop.a")), SignalSpec.KIND.reads(spec));
     assertEquals(
         new Needs().serves("test").readsResults(new DefinitionName("Segment", "b")).toList(),

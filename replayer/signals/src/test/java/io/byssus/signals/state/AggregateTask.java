@@ -59,11 +59,6 @@ final class AggregateTask implements Environment {
   }
 
   @Override
-  public boolean keepsRows() {
-    return false;
-  }
-
-  @Override
   public void refreshForgotten() {}
 
   @Override

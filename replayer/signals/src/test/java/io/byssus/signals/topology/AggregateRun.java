@@ -46,7 +46,7 @@ final class AggregateRun implements AutoCloseable {
             "dead",
             new EventPlugins(Optional.empty()),
             Retraction.of(spec, name -> false));
-    this.trial = new TopologyTrial(plan, state, budget, false);
+    this.trial = new TopologyTrial(plan, state, budget);
   }
 
   /** The fields price and page; as in a captured table, a decimal is a string. */

@@ -56,7 +56,7 @@ final class ChainRun implements AutoCloseable {
               new EventPlugins(Optional.empty()),
               Retraction.of(spec, evicting::contains),
               gated);
-      var trial = new TopologyTrial(plan, state.resolve(name), stepBudget, false);
+      var trial = new TopologyTrial(plan, state.resolve(name), stepBudget);
       stages.put(name, new Stage(trial, sources, new ArrayList<>()));
     }
   }

@@ -1,11 +1,11 @@
 package io.byssus.signals.topology;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.signals.events.EventPlugins;
 import io.byssus.signals.spec.SignalKey;
 import io.byssus.signals.state.KeptEvent;
 import io.byssus.signals.state.SegmentRules;
@@ -14,11 +14,15 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import org.apache.kafka.common.utils.Bytes;
+import org.apache.kafka.streams.state.KeyValueStore;
+import org.apache.kafka.streams.state.internals.InMemoryKeyValueBytesStoreSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Rows as release 262c6f7 stores them are converted, and stay current until the upgrade ends. */
+/** Rows as release 262c6f7 stores them are converted. */
 final class LegacyRowTest {
   private static final long NOW = 1_700_000_000_000L;
   private static final long FUTURE = 4_102_444_800_000L;
@@ -43,17 +47,31 @@ final class LegacyRowTest {
     return new KeptEvent(timeMs, id, 0, "");
   }
 
-  private static void store(TopologyRun run, long sealedMs, KeptEvent... events) {
-    run.trial().store(UserStep.USERS).put(ANN, row(Long.MAX_VALUE, sealedMs, events));
+  /** Starts a topology whose state has one row. */
+  private TopologyRun open(String kind, String spec, long sealedMs, KeptEvent... events) {
+    var users =
+        new InMemoryKeyValueBytesStoreSupplier(UserStep.USERS) {
+          @Override
+          public KeyValueStore<Bytes, byte[]> get() {
+            KeyValueStore<Bytes, byte[]> store = super.get();
+            store.put(Bytes.wrap(ANN), row(Long.MAX_VALUE, sealedMs, events));
+            return store;
+          }
+        };
+    return new TopologyRun(
+        kind,
+        spec,
+        state,
+        new EventPlugins(Optional.empty()),
+        name -> name.equals(UserStep.USERS) ? users : TrialStores.of(name));
   }
 
   private static void add(TopologyRun run, long timeMs, int id) {
     run.add("{\"user\":\"ann\",\"time\":%d,\"id\":%d,\"size\":1}".formatted(timeMs, id));
   }
 
-  /** Ends the upgrade, which converts all rows without an event. */
+  /** Converts all rows without an event. */
   private static void finish(TopologyRun run) {
-    run.trial().finishUpgrade();
     run.reach(NOW);
     assertNull(run.trial().store(UserStep.USERS).get(ANN));
   }
@@ -73,8 +91,7 @@ final class LegacyRowTest {
 
   @Test
   void aSessionInTheFutureIsDeletedAndNoOtherIsSentAgain() {
-    try (var run = TopologyRun.upgrading("Session", SESSION, state)) {
-      store(run, NONE, event(NOW - MINUTE, "1"), event(FUTURE, "2"));
+    try (var run = open("Session", SESSION, NONE, event(NOW - MINUTE, "1"), event(FUTURE, "2"))) {
       finish(run);
       assertEquals(Map.of(SignalKey.time(FUTURE), "deleted"), changes(run, 0));
       assertEquals(
@@ -84,9 +101,15 @@ final class LegacyRowTest {
 
   @Test
   void aMemberByAnEventInTheFutureLeaves() {
-    try (var run = TopologyRun.upgrading("Segment", "enter: 'true'\nlasts: 14d", state)) {
-      KeptEvent booking = new KeptEvent(NOW - MINUTE, "2", SegmentRules.EXIT, "");
-      store(run, NONE, event(NOW - 2 * MINUTE, "1"), booking, event(FUTURE, "3"));
+    KeptEvent booking = new KeptEvent(NOW - MINUTE, "2", SegmentRules.EXIT, "");
+    try (var run =
+        open(
+            "Segment",
+            "enter: 'true'\nlasts: 14d",
+            NONE,
+            event(NOW - 2 * MINUTE, "1"),
+            booking,
+            event(FUTURE, "3"))) {
       finish(run);
       assertEquals(Map.of(SignalKey.time(FUTURE), "deleted"), changes(run, 0));
       assertEquals(Map.of("", "deleted"), changes(run, 1));
@@ -95,8 +118,13 @@ final class LegacyRowTest {
 
   @Test
   void aMemberByTheOrderOfIdsAsTextLeaves() {
-    try (var run = TopologyRun.upgrading("Segment", "enter: 'true'\nlasts: 14d", state)) {
-      store(run, NONE, new KeptEvent(NOW, "10", SegmentRules.EXIT, ""), event(NOW, "9"));
+    try (var run =
+        open(
+            "Segment",
+            "enter: 'true'\nlasts: 14d",
+            NONE,
+            new KeptEvent(NOW, "10", SegmentRules.EXIT, ""),
+            event(NOW, "9"))) {
       finish(run);
       assertEquals(Map.of(SignalKey.time(NOW), "deleted"), changes(run, 0));
       assertEquals(Map.of("", "deleted"), changes(run, 1));
@@ -106,8 +134,8 @@ final class LegacyRowTest {
   @Test
   void anErrorThatAJoinStoredAsItsResultIsDeleted() {
     String spec = "join: {topic: events, within: 1m, unmatched: true}\nvalue: joined[0].city";
-    try (var run = TopologyRun.upgrading("Signal", spec, state)) {
-      store(run, NONE, new KeptEvent(NOW, "1", 0, "{\"user\":\"ann\",\"event\":{}}"));
+    try (var run =
+        open("Signal", spec, NONE, new KeptEvent(NOW, "1", 0, "{\"user\":\"ann\",\"event\":{}}"))) {
       finish(run);
       assertEquals(Map.of(SignalKey.at(NOW, "1"), "deleted"), changes(run, 0));
       assertEquals(1, run.problems().size());
@@ -117,8 +145,7 @@ final class LegacyRowTest {
   @Test
   void numbersOfARowEqualLaterOnes() {
     String spec = SESSION + "\nvalues: [{name: sizes, compute: distinct, of: event.size}]";
-    try (var run = TopologyRun.upgrading("Session", spec, state)) {
-      store(run, NONE, new KeptEvent(NOW, "1", 0, "1.0"));
+    try (var run = open("Session", spec, NONE, new KeptEvent(NOW, "1", 0, "1.0"))) {
       add(run, NOW, 2);
       assertTrue(changes(run, 0).get(SignalKey.time(NOW)).endsWith("\"count\":2,\"sizes\":1}"));
     }
@@ -126,49 +153,11 @@ final class LegacyRowTest {
 
   @Test
   void anEventThatNeedsDroppedOnesIsRefused() {
-    try (var run = TopologyRun.upgrading("Session", SESSION, state)) {
-      store(run, NOW - 60 * MINUTE, event(NOW, "1"));
+    try (var run = open("Session", SESSION, NOW - 60 * MINUTE, event(NOW, "1"))) {
       finish(run);
       add(run, NOW - 60 * MINUTE, 2);
       assertEquals(Map.of(), run.rows());
       assertTrue(run.problems().get(0).contains("apply a changed definition"));
-    }
-  }
-
-  @Test
-  void bothReleasesAgreeOnWhichResultsAreKept() {
-    try (var run = TopologyRun.upgrading("Signal", "id: event.id\nkeepLast: 1", state)) {
-      run.reach(NOW);
-      add(run, NOW, 9);
-      add(run, NOW, 10);
-      var users = run.trial().store(UserStep.USERS);
-      assertArrayEquals(row(Long.MAX_VALUE, NONE, event(NOW, "10")), users.get(ANN));
-      changes(run, 0);
-
-      // The older release prefers 8 to 10.
-      store(run, NONE, event(NOW, "8"));
-      add(run, NOW + 1, 11);
-      assertEquals("deleted", changes(run, 0).get(SignalKey.at(NOW, "8")));
-    }
-  }
-
-  @Test
-  void bothReleasesTakeTurnsUntilTheUpgradeIsFinished() {
-    try (var run = TopologyRun.upgrading("Session", SESSION, state)) {
-      run.reach(NOW);
-      add(run, NOW, 9);
-      add(run, NOW, 10);
-      long timerMs = NOW + 30 * MINUTE + 1;
-      var users = run.trial().store(UserStep.USERS);
-      assertArrayEquals(row(timerMs, NONE, event(NOW, "10"), event(NOW, "9")), users.get(ANN));
-
-      users.put(ANN, row(timerMs, NONE, event(NOW, "10"), event(NOW, "11"), event(NOW, "9")));
-      add(run, NOW, 12);
-      finish(run);
-      run.reach(timerMs);
-      assertEquals(
-          List.of("{\"end\":\"" + SignalKey.time(NOW) + "\",\"open\":false,\"count\":4}"),
-          List.copyOf(run.rows().values()));
     }
   }
 }

@@ -26,7 +26,6 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
-import org.apache.kafka.streams.state.KeyValueStore;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,18 +60,16 @@ final class SignalsDifferentialTest {
     var plan =
         new SignalPlan(spec, topics, Map.of(), TABLES, "dead", new EventPlugins(Optional.empty()));
     int budget = random.nextBoolean() ? 1 + random.nextInt(10) : PartitionState.STEP_BUDGET;
-    int upgradeAt =
-        random.nextInt(3) == 0 ? random.nextInt(Math.min(300, scenario.arrivals.size())) : -1;
-    try (var trial = new TopologyTrial(plan, state, budget, upgradeAt >= 0)) {
+    try (var trial = new TopologyTrial(plan, state, budget)) {
       RandomPublishing.draw(trial, random);
-      long nowMs = play(scenario, trial, upgradeAt, random);
+      long nowMs = play(scenario, trial, random);
       Map<String, Object> expected = rows(sql.of(scenario, nowMs), scenario.keepMs, nowMs);
       assertSame(expected, rows(trial::changes, nowMs), scenario.yaml(), trial);
     }
   }
 
   /** Returns the time at the end. */
-  private static long play(Scenario scenario, TopologyTrial trial, int upgradeAt, Random random) {
+  private static long play(Scenario scenario, TopologyTrial trial, Random random) {
     List<Arrival> arrivals = scenario.arrivals;
     long nowMs = Long.MIN_VALUE;
     int ticks = random.nextInt(3) * 5;
@@ -82,30 +79,12 @@ final class SignalsDifferentialTest {
         nowMs = Math.max(nowMs, Math.min(wantedMs, latestSafeTime(scenario, i)));
         trial.tick(nowMs);
       }
-      if (i == upgradeAt) {
-        trial.reach(nowMs);
-        if (scenario.tidy) {
-          keepOnlyRows(trial.store(UserStep.USERS));
-        }
-        if (random.nextInt(4) > 0) {
-          trial.finishUpgrade();
-        }
-      }
       trial.add(arrivals.get(i).topic(), new byte[0], arrivals.get(i).json().getBytes(UTF_8));
     }
     long endMs = Scenario.BEGIN_MS + random.nextLong(2 * scenario.lengthMs) / 1_000 * 1_000;
     nowMs = Math.max(nowMs, endMs + random.nextInt(2));
     trial.reach(nowMs);
     return nowMs;
-  }
-
-  /** Leaves the state that release 262c6f7 has. Its rows lack large and incomplete events. */
-  private static void keepOnlyRows(KeyValueStore<byte[], byte[]> store) {
-    if (store != null) {
-      try (var entries = store.range(new byte[] {(byte) 0xFF}, null)) {
-        entries.forEachRemaining(entry -> store.delete(entry.key));
-      }
-    }
   }
 
   /** Results are exact for events that are late by less than keepFor. */

@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.apache.kafka.streams.KeyValue;
+import org.apache.kafka.streams.state.KeyValueBytesStoreSupplier;
 import org.apache.kafka.streams.test.TestRecord;
 
 /** A definition's topology, and the tables that its results come to. */
@@ -37,16 +39,15 @@ final class TopologyRun implements AutoCloseable {
   }
 
   TopologyRun(String kind, String spec, Path state, EventPlugins plugins) {
-    this(kind, spec, state, plugins, false);
+    this(kind, spec, state, plugins, TrialStores::of);
   }
 
-  /** A topology in a cluster whose upgrade from format 2 is not finished. */
-  static TopologyRun upgrading(String kind, String spec, Path state) {
-    return new TopologyRun(kind, spec, state, new EventPlugins(Optional.empty()), true);
-  }
-
-  private TopologyRun(
-      String kind, String spec, Path state, EventPlugins plugins, boolean keepsRows) {
+  TopologyRun(
+      String kind,
+      String spec,
+      Path state,
+      EventPlugins plugins,
+      Function<String, KeyValueBytesStoreSupplier> stores) {
     String yaml =
         "apiVersion: byssus/v1\nkind: "
             + kind
@@ -65,7 +66,7 @@ final class TopologyRun implements AutoCloseable {
                 plugins),
             state,
             PartitionState.STEP_BUDGET,
-            keepsRows);
+            stores);
     TABLES.forEach(table -> tables.add(new TreeMap<>()));
   }
 

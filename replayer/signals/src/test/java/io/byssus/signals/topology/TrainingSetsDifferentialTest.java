@@ -87,7 +87,7 @@ final class TrainingSetsDifferentialTest {
                   new EventPlugins(Optional.empty()),
                   Retraction.of(spec, any -> false))
               .with(Optional.of(types).filter(any -> versions));
-      trial = new TopologyTrial(plan, state, budget, false);
+      trial = new TopologyTrial(plan, state, budget);
       served = new ServedAggregate((AggregateSpec) plan.spec());
     }
 

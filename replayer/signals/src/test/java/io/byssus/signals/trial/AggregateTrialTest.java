@@ -9,7 +9,6 @@ import io.byssus.definitions.yaml.Definitions;
 import io.byssus.signals.events.EventPlugins;
 import io.byssus.signals.spec.AggregateSpec;
 import io.byssus.signals.spec.EventSpec;
-import io.byssus.signals.spec.SessionSpec;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -214,10 +213,6 @@ final class AggregateTrialTest {
             event("ada", 81, "10"),
             event("ada", 90, "null"),
             event("ada", 80, "'1.5'")));
-    assertEquals(
-        Map.of("compute", 4),
-        SessionSpec.KIND.settingFormats(
-            Definitions.readStored(yaml("Session", "a", spec), SessionSpec.KIND)));
   }
 
   @ParameterizedTest
@@ -245,10 +240,9 @@ final class AggregateTrialTest {
   }
 
   @Test
-  void anAggregateNeedsFormat4AndARebuildNeedsTheEventsOfItsTrainingSets() {
+  void aRebuildNeedsTheEventsOfItsTrainingSets() {
     var spec =
         Definitions.readStored(yaml("Aggregate", "a", "topic: t, over: [1h]"), AggregateSpec.KIND);
-    assertEquals(Map.of("over", 4), AggregateSpec.KIND.settingFormats(spec));
     assertEquals(Optional.of(Duration.ofMinutes(130)), spec.lifetime(spec.events().get(0)));
   }
 

@@ -21,7 +21,6 @@ import io.byssus.tables.DerivedTable;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TablePattern;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -103,8 +102,7 @@ public final class SinkKind implements DefinitionKind<SinkSpec> {
             .or(() -> from)
             .orElseGet(() -> new DefinitionName(SOURCE, "")),
         tables,
-        target,
-        source.filter(text -> text.contains("/")).isPresent());
+        target);
   }
 
   @Override
@@ -134,15 +132,6 @@ public final class SinkKind implements DefinitionKind<SinkSpec> {
   @Override
   public Optional<ConnectionSettings> connection(SinkSpec spec) {
     return spec.target().connection();
-  }
-
-  @Override
-  public Map<String, Integer> settingFormats(SinkSpec spec) {
-    Map<String, Integer> formats = new HashMap<>(spec.target().settingFormats());
-    if (spec.namesKind()) {
-      formats.put("from", TableInput.FORMAT);
-    }
-    return formats;
   }
 
   @Override

@@ -22,7 +22,6 @@ import io.byssus.tables.KeyExpression;
 import io.byssus.tables.TableName;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
@@ -81,11 +80,6 @@ public record MemcachedSpec(List<HostPort> addresses, String key, Duration fillT
   @Override
   public Optional<ConnectionSettings> connection() {
     return Optional.empty();
-  }
-
-  @Override
-  public Map<String, Integer> settingFormats() {
-    return Map.of();
   }
 
   @Override

@@ -27,7 +27,6 @@ import io.byssus.sinks.TopicHistory;
 import io.byssus.tables.TableName;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -90,11 +89,6 @@ public record NamespacesSpec(NameTemplate template) implements RowTargetSpec {
   @Override
   public Optional<ConnectionSettings> connection() {
     return Optional.empty();
-  }
-
-  @Override
-  public Map<String, Integer> settingFormats() {
-    return Map.of();
   }
 
   @Override

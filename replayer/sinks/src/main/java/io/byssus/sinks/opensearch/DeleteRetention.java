@@ -6,17 +6,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * How long the indexes of a sink remember deleted documents, each of which takes heap for that
- * long. Earlier releases have no {@link LateWriteGuard}, and require a week by default, so the
- * short default applies only from cluster format {@value #FORMAT}. Thread-safe.
+ * long. Thread-safe.
  */
 final class DeleteRetention {
-  static final int FORMAT = 5;
 
   private static final String SETTING = "index.gc_deletes";
   private static final String RELEASED_DEFAULT = text(Duration.ofDays(7));
@@ -30,16 +27,11 @@ final class DeleteRetention {
           "d", Duration.ofDays(1));
 
   private final Optional<Duration> configured;
-  private final BooleanSupplier upgraded;
   private final Set<String> examined = ConcurrentHashMap.newKeySet();
 
-  /**
-   * @param configured the sink's {@code rememberDeletes}
-   * @param upgraded whether the cluster has reached {@link #FORMAT}; blocks
-   */
-  DeleteRetention(Optional<Duration> configured, BooleanSupplier upgraded) {
+  /** {@code configured} is the sink's {@code rememberDeletes}. */
+  DeleteRetention(Optional<Duration> configured) {
     this.configured = configured;
-    this.upgraded = upgraded;
   }
 
   private Duration required() {
@@ -48,9 +40,7 @@ final class DeleteRetention {
 
   /** The settings of a new index. */
   Map<String, String> settings() {
-    return Map.of(
-        SETTING,
-        configured.isPresent() || upgraded.getAsBoolean() ? text(required()) : RELEASED_DEFAULT);
+    return Map.of(SETTING, text(required()));
   }
 
   /** Throws if an index does not exist, or forgets deletions too early. */
@@ -77,7 +67,7 @@ final class DeleteRetention {
 
   /** Replaces the default of earlier releases. A value that an operator has set stays. */
   void shorten(OpenSearchServer server, String index) {
-    if (configured.isPresent() || examined.contains(index) || !upgraded.getAsBoolean()) {
+    if (configured.isPresent() || examined.contains(index)) {
       return;
     }
     if (read(server, index).equals(RELEASED_DEFAULT)) {

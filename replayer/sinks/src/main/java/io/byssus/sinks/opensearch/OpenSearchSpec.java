@@ -94,7 +94,7 @@ public record OpenSearchSpec(
         r.duration("rememberDeletes", Duration.ofHours(1), Duration.ofDays(365))
             .about(
                 "how long OpenSearch remembers that a document was deleted (index.gc_deletes); by"
-                    + " default 5 minutes, or 7 days before cluster format 5. Each remembered"
+                    + " default 5 minutes. Each remembered"
                     + " deletion takes heap in OpenSearch")
             .optional());
   }
@@ -130,11 +130,6 @@ public record OpenSearchSpec(
     return Optional.of(
         new ConnectionSettings(
             KEY, List.of("user", "passwordFile", "certificateFile"), List.of(), List.of("url")));
-  }
-
-  @Override
-  public Map<String, Integer> settingFormats() {
-    return Map.of();
   }
 
   @Override
@@ -229,9 +224,7 @@ public record OpenSearchSpec(
         new OpenSearchServer(this, context.secrets()),
         sink.names().generation(),
         context.ownership(),
-        new DeleteRetention(
-            rememberDeletes,
-            () -> context.client().admin().describeCluster().format() >= DeleteRetention.FORMAT),
+        new DeleteRetention(rememberDeletes),
         table -> index.served(sink.names().sink(), sink.spec(), table),
         sink.spec().derived().isPresent());
   }

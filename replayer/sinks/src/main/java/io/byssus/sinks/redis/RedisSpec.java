@@ -36,7 +36,6 @@ import io.byssus.tables.origin.SecretFile;
 import io.byssus.tables.origin.Tls;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -123,11 +122,6 @@ public record RedisSpec(
     return Optional.of(
         new ConnectionSettings(
             KEY, List.of("user", "passwordFile", "tls"), List.of(), List.of("address")));
-  }
-
-  @Override
-  public Map<String, Integer> settingFormats() {
-    return Map.of();
   }
 
   @Override

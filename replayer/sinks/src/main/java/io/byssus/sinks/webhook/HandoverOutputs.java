@@ -28,9 +28,6 @@ final class HandoverOutputs implements HandoverPlanner.Outputs, AutoCloseable {
    */
   private static final Duration INPUT_SKEW = Duration.ofSeconds(3);
 
-  /** A replayer of an earlier format would finish a handover without its comparison. */
-  private static final int COMPARISON_FORMAT = 5;
-
   private final TrackerOutputs outputs;
   private final Topics topics;
   private final ReplayerContext context;
@@ -127,8 +124,7 @@ final class HandoverOutputs implements HandoverPlanner.Outputs, AutoCloseable {
 
   @Override
   public Optional<Shape> shape(int generation) {
-    if (from.sourcesNotIn(to).isEmpty()
-        || context.client().admin().describeCluster().format() < COMPARISON_FORMAT) {
+    if (from.sourcesNotIn(to).isEmpty()) {
       return Optional.empty();
     }
     return (generation == to.sink().number() ? to : from).shape(tails);

@@ -21,7 +21,6 @@ import io.byssus.sinks.TargetCopy;
 import io.byssus.sinks.TargetSpec;
 import io.byssus.tables.ColumnUse;
 import io.byssus.tables.TableGeneration;
-import io.byssus.tables.TableInput;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TablePattern;
 import io.byssus.tables.flow.FlowContext;
@@ -151,11 +150,6 @@ public record WebhookSpec(
     return Optional.of(
         new ConnectionSettings(
             KEY, List.of("secretFile", "certificateFile"), List.of(), List.of("url")));
-  }
-
-  @Override
-  public Map<String, Integer> settingFormats() {
-    return Map.of(KEY, TableInput.FORMAT);
   }
 
   @Override

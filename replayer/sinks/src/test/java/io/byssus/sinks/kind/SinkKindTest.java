@@ -8,9 +8,7 @@ import io.byssus.definitions.yaml.Definitions;
 import io.byssus.runtime.config.ConfigException;
 import io.byssus.sinks.SinkSpec;
 import io.byssus.sinks.opensearch.OpenSearchSpec;
-import io.byssus.tables.TableInput;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,13 +17,10 @@ class SinkKindTest {
   private static final String REDIS = ", redis: {address: 'r:1', key: key._partition_key}";
 
   @Test
-  void viewEqualsFromButOnlyFromNeedsTheNewFormat() {
+  void viewEqualsFrom() {
     SinkSpec view = read("view: films" + REDIS);
     SinkSpec from = read("from: View/films" + REDIS);
     assertEquals(view, from);
-    assertEquals(Map.of(), SinkKind.KIND.settingFormats(view));
-    assertEquals(Map.of(), SinkKind.KIND.settingFormats(read("from: shop" + REDIS)));
-    assertEquals(Map.of("from", TableInput.FORMAT), SinkKind.KIND.settingFormats(from));
   }
 
   @Test

@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
@@ -50,23 +49,21 @@ final class DeleteRetentionTest {
   }
 
   @Test
-  void theWeekOfEarlierReleasesIsShortenedAfterTheUpgradeWhichFreesHeap() {
-    var upgraded = new AtomicBoolean();
+  void theWeekOfEarlierReleasesIsShortenedWhichFreesHeap() {
     var table = new ModelTable(1);
     var from = new TablePartition(TABLE, 0, 1, false, false);
     var ownership = Ownership.of("id", "test");
-    var retention = new DeleteRetention(Optional.empty(), upgraded::get);
+    var retention = new DeleteRetention(Optional.empty());
     try (var target =
         new OpenSearchTarget(search, 3, () -> ownership, retention, name -> "heap", false)) {
       List<RowChange> rows = IntStream.range(0, 20_000).mapToObj(i -> table.put(i, "a")).toList();
       target.write(from, new RowChanges(rows)).join();
       target.sweep(from, new Sweep(20_000, List.of())).join();
       assertEquals(0, client.count("/heap-3", "a"));
-      retention.shorten(search, "heap-3");
+      search.ask("PUT", "/heap-3/_settings", Map.of("index.gc_deletes", "604800s"));
       assertTrue(settings("heap-3").contains("gc_deletes=604800s"));
       long before = versionMapBytes();
 
-      upgraded.set(true);
       await()
           .until(
               () ->
@@ -80,7 +77,7 @@ final class DeleteRetentionTest {
       System.out.printf("20000 deletions: %d bytes, then %d%n", before, versionMapBytes());
 
       search.ask("PUT", "/heap-3/_settings", Map.of("index.gc_deletes", "7d"));
-      new DeleteRetention(Optional.empty(), () -> true).shorten(search, "heap-3");
+      new DeleteRetention(Optional.empty()).shorten(search, "heap-3");
       assertFalse(settings("heap-3").contains("gc_deletes=300s"));
     }
   }

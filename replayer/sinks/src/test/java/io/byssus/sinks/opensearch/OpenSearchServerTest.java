@@ -49,7 +49,7 @@ final class OpenSearchServerTest {
   }
 
   private static void removeIndexes(String url, Ownership ownership) {
-    var retention = new DeleteRetention(Optional.empty(), () -> true);
+    var retention = new DeleteRetention(Optional.empty());
     var spec =
         new OpenSearchSpec(
             url,

@@ -92,7 +92,7 @@ class OpenSearchTargetTest implements SinkTargetContract {
         new SearchClient(url).server,
         generation,
         () -> ownership,
-        new DeleteRetention(WEEK, () -> true),
+        new DeleteRetention(WEEK),
         table -> prefix + table.table(),
         false);
   }

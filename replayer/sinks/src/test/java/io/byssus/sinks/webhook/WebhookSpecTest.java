@@ -1,6 +1,5 @@
 package io.byssus.sinks.webhook;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -52,7 +51,6 @@ class WebhookSpecTest {
   void aWebhookWritesOutsideAndHasATableOnlyIfItStores() {
     SinkSpec notifying = read("from: Segment/s", "url: 'http://h'");
     assertTrue(SinkKind.KIND.writesOutside(notifying));
-    assertEquals(4, SinkKind.KIND.settingFormats(notifying).get("webhook"));
     assertTrue(notifying.whyNoTable().isPresent());
     assertFalse(read("from: Segment/s", "url: 'http://h', store: true").whyNoTable().isPresent());
   }

@@ -11,7 +11,6 @@ import io.byssus.tables.origin.Catalog;
 import io.byssus.tables.origin.Origin;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
@@ -84,11 +83,6 @@ public record DynamoDbOrigin(
   @Override
   public boolean hasShadowTables() {
     return false;
-  }
-
-  @Override
-  public Map<String, Integer> settingFormats() {
-    return streamsEndpoint.isPresent() ? Map.of("streamsEndpoint", 4) : Map.of();
   }
 
   @Override

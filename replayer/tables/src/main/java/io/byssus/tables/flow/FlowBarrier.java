@@ -1,7 +1,6 @@
 package io.byssus.tables.flow;
 
 import io.byssus.definitions.DefinitionName;
-import io.byssus.model.Formats;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.TopicClock;
 import io.byssus.tables.TopicClock.Deferred;
@@ -22,11 +21,6 @@ import org.apache.kafka.common.TopicPartition;
  * work that is due. For one thread; decisions 0070 and 0077 have the reasons.
  */
 public final class FlowBarrier {
-  /** A replayer of an earlier format would read a probe as an event. */
-  private static final int PROBE_FORMAT = 4;
-
-  /** Below this format, a replayer that publishes no due times may have taken over a task. */
-  static final int DUE_TIMES_FORMAT = Formats.TYPES;
 
   /**
    * A task keeps a probe only in memory, so its next owner needs another. Due timers usually fire
@@ -53,7 +47,6 @@ public final class FlowBarrier {
 
   private boolean probed;
   private long probeAt;
-  private int knownFormat;
 
   /** Consecutive stages, of which only the last can have deferred work. */
   private record Section(TopicClock offsets, Stage last) {}
@@ -159,22 +152,14 @@ public final class FlowBarrier {
     }
     long timeMs = awaitedMs.getAsLong();
     List<TopicPartition> waiting =
-        stage.partitions().stream().filter(one -> !due.responded(one, timeMs)).toList();
+        stage.partitions().stream()
+            .filter(one -> !due.responded(one, timeMs) && due.dueMs(one) <= timeMs)
+            .toList();
     if (waiting.isEmpty()) {
       return true;
     }
-    if (knownFormat < DUE_TIMES_FORMAT) {
-      knownFormat = context.format();
-    }
-    if (knownFormat >= DUE_TIMES_FORMAT) {
-      waiting = waiting.stream().filter(one -> due.dueMs(one) <= timeMs).toList();
-    }
-    if (waiting.isEmpty() || knownFormat < PROBE_FORMAT) {
-      return true;
-    }
     // A steady flow can keep a backlog forever, so only a probe shows when its old part is done.
-    boolean urgent =
-        knownFormat < DUE_TIMES_FORMAT || waiting.stream().anyMatch(one -> due.dueMs(one) <= 0);
+    boolean urgent = waiting.stream().anyMatch(one -> due.dueMs(one) <= 0);
     if ((urgent && !probed) || System.nanoTime() - probeAt >= 0) {
       probe(stage, waiting, timeMs);
     }

@@ -43,9 +43,6 @@ public sealed interface FlowContext {
   /** The cluster's topics. The caller of {@code of} closes them. */
   Topics topics();
 
-  /** The cluster's format. */
-  int format();
-
   /** Fetches a generation from the control plane, and throws if it was removed. */
   TableGeneration generation(DefinitionName definition, int number);
 
@@ -59,11 +56,6 @@ public sealed interface FlowContext {
         ReadOptions.defaults()
             .withConsistency(Consistency.LINEARIZABLE)
             .withDeadline(Duration.ofSeconds(30));
-
-    @Override
-    public int format() {
-      return replayer.client().admin().describeCluster().format();
-    }
 
     @Override
     public TableGeneration generation(DefinitionName definition, int number) {
@@ -80,10 +72,6 @@ public sealed interface FlowContext {
   record OfDispatcher(
       DispatcherContext dispatcher, String clusterName, KafkaClients kafka, Topics topics)
       implements FlowContext {
-    @Override
-    public int format() {
-      return dispatcher.map().get().format();
-    }
 
     @Override
     public TableGeneration generation(DefinitionName definition, int number) {

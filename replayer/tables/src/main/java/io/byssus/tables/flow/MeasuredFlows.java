@@ -103,8 +103,6 @@ final class MeasuredFlows {
     /** Null before the first pass. */
     private FlowBarrier barrier;
 
-    private boolean awaitsCorrections;
-
     Passes(GenerationFlow flow, List<Stage> stages, FlowContext context) {
       this.flow = flow;
       this.stages = stages;
@@ -134,20 +132,15 @@ final class MeasuredFlows {
 
     /**
      * The readers of tables also await their timers and corrections, because a commit can cause
-     * them. In earlier formats that would need a probe in every pass.
+     * them.
      */
     private FlowBarrier startBarrier() {
-      boolean awaits =
-          awaitsCorrections
-              || (!flow.tables().isEmpty()
-                  && stages.stream().anyMatch(stage -> stage.deferred() == Deferred.PROBED)
-                  && context.format() >= FlowBarrier.DUE_TIMES_FORMAT);
-      if (barrier != null && awaits == awaitsCorrections) {
-        barrier.restart();
-      } else {
-        List<Stage> awaited = awaits ? stages : stages.stream().map(Passes::withoutProbes).toList();
+      if (barrier == null) {
+        List<Stage> awaited =
+            flow.tables().isEmpty() ? stages.stream().map(Passes::withoutProbes).toList() : stages;
         barrier = new FlowBarrier(context, Clock.systemUTC(), awaited);
-        awaitsCorrections = awaits;
+      } else {
+        barrier.restart();
       }
       return barrier;
     }

@@ -5,7 +5,6 @@ import io.byssus.definitions.Needs;
 import io.byssus.proto.definitions.v1.Endpoint;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
@@ -46,11 +45,6 @@ public interface Origin {
   /** Whether the system has one log of transactions, so that capture can write cuts. */
   default boolean hasCommits() {
     return false;
-  }
-
-  /** See {@link io.byssus.definitions.DefinitionKind#settingFormats}. */
-  default Map<String, Integer> settingFormats() {
-    return Map.of();
   }
 
   /** Whether capture creates objects in the system, such as a replication slot. */

@@ -1,7 +1,6 @@
 package io.byssus.tables.origin;
 
 import io.byssus.expressions.ValueShape;
-import io.byssus.model.Formats;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -85,8 +84,7 @@ public record Table(
    * Returns why ordinary writes can hold a reader of whole transactions, such as "has a foreign key
    * with an ON DELETE action".
    *
-   * @param used the columns of the reader. Before {@link Formats#LOGGED_ROWS}, it must accept all,
-   *     because any row that is read again then holds every reader.
+   * @param used the columns of the reader
    */
   public Optional<String> rereadCause(Predicate<String> used) {
     return rereads.stream().flatMap(reread -> reread.cause(used).stream()).findFirst();

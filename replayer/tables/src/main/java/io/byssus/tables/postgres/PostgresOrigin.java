@@ -142,11 +142,6 @@ public record PostgresOrigin(
   }
 
   @Override
-  public Map<String, Integer> settingFormats() {
-    return publication.isPresent() ? Map.of("publication", 4) : Map.of();
-  }
-
-  @Override
   public Endpoint describe() {
     return Endpoints.of("postgresql", address + "/" + database);
   }

@@ -10,7 +10,6 @@ import io.byssus.expressions.JsonValues;
 import io.byssus.expressions.QuotedNumber;
 import io.byssus.expressions.TextOrder;
 import io.byssus.expressions.ValueType;
-import io.byssus.model.Formats;
 import io.byssus.tables.TableInput;
 import java.io.ByteArrayOutputStream;
 import java.math.BigDecimal;
@@ -150,7 +149,7 @@ public final class ReleasedValues {
   /** Recommends a rebuild. The caller appends how to start one. */
   public static String warning(String what) {
     return ("%s can be wrong, because this generation guesses types from text and rounds"
-            + " fractions. A rebuild under cluster format %d is recommended. ")
-        .formatted(what, Formats.TYPES);
+            + " fractions. A rebuild is recommended. ")
+        .formatted(what);
   }
 }

@@ -3,6 +3,7 @@ package io.byssus.views.pipeline;
 import io.byssus.expressions.QuotedNumber;
 import io.byssus.expressions.ValueType;
 import io.byssus.model.ErrorValue;
+import io.byssus.model.Limits;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.types.OrderedText;
 import io.byssus.tables.types.ReleasedValues;
@@ -91,7 +92,7 @@ public record Link(
       }
     }
     return error.or(
-        () -> unusable(ErrorValue.TOO_LARGE, "exceeds " + RowId.MOST_KEY_BYTES + " bytes"));
+        () -> unusable(ErrorValue.TOO_LARGE, "exceeds " + Limits.MAX_VIEW_KEY_BYTES + " bytes"));
   }
 
   private Optional<ErrorValue> unusable(String code, String why) {

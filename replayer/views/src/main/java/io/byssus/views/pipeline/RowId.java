@@ -12,18 +12,16 @@ import java.nio.charset.StandardCharsets;
  * @param key its key in the table
  */
 public record RowId(int table, RowKey key) {
-  /** Views take no longer keys. */
-  public static final int MOST_KEY_BYTES = Limits.MAX_VIEW_KEY_BYTES;
 
   /** The bytes that a key takes in stored keys, beside the letter before it. */
   public static int bytes(RowKey key) {
     return OrderedText.ofKey(key).getBytes(StandardCharsets.UTF_8).length - 1;
   }
 
-  /** Whether a key is within {@link #MOST_KEY_BYTES}. */
+  /** Whether a key is within {@link Limits#MAX_VIEW_KEY_BYTES}. */
   public static boolean fits(RowKey key) {
     int letters = key.partitionKey().length() + key.sortKey().length();
-    return letters < MOST_KEY_BYTES / 4 || bytes(key) <= MOST_KEY_BYTES;
+    return letters < Limits.MAX_VIEW_KEY_BYTES / 4 || bytes(key) <= Limits.MAX_VIEW_KEY_BYTES;
   }
 
   /** The partition key of all that is stored with the row. */

@@ -77,13 +77,7 @@ final class CatalogCheck implements TableCheck {
   private Optional<String> problem(String expression, ValueShape row, boolean condition) {
     List<String> problems =
         RowExpression.of(expression).check(Map.of(RowExpression.ROW, row), condition).problems();
-    String hint =
-        numbers
-            ? ""
-            : " (until byssus admin finish-upgrade has raised the cluster format to "
-                + ViewCatalog.FORMAT_OF_NUMBERS
-                + ", BIGINT and DECIMAL columns are strings, and BOOLEAN is an int)";
-    return problems.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", problems) + hint);
+    return problems.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", problems));
   }
 
   @Override

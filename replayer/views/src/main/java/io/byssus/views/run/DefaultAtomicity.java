@@ -5,7 +5,6 @@ import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.definitions.yaml.Definitions;
-import io.byssus.model.Formats;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ColumnUse;
 import io.byssus.tables.TableInput;
@@ -37,7 +36,7 @@ record DefaultAtomicity(RunnableGeneration generation, Topics topics, ReplayerCo
   }
 
   /** Adds the choice to a layout. {@code tables} lacks those of a database that did not respond. */
-  ViewLayout choose(ViewLayout layout, Map<ViewTable, Table> tables, int format) {
+  ViewLayout choose(ViewLayout layout, Map<ViewTable, Table> tables) {
     Optional<Served> served =
         served().filter(old -> old.spec.atomicity().equals(spec().atomicity()));
     boolean marks = generation.typed() && served.filter(Served::ignoresMarks).isEmpty();
@@ -46,7 +45,7 @@ record DefaultAtomicity(RunnableGeneration generation, Topics topics, ReplayerCo
       chosen =
           served
               .map(old -> layout.with(old.layout.atomicity(), old.layout.rowReason()))
-              .orElseGet(() -> byInputs(layout, tables, format));
+              .orElseGet(() -> byInputs(layout, tables));
     }
     return marks && spec().withDefault(chosen.atomicity()).isTransactional()
         ? chosen.withMarks()
@@ -79,7 +78,7 @@ record DefaultAtomicity(RunnableGeneration generation, Topics topics, ReplayerCo
   }
 
   /** One input with commits suffices for {@code transaction}, unless one can hold the view. */
-  private ViewLayout byInputs(ViewLayout layout, Map<ViewTable, Table> tables, int format) {
+  private ViewLayout byInputs(ViewLayout layout, Map<ViewTable, Table> tables) {
     var used = new UsedColumns(spec(), layout);
     ViewLayout chosen = layout;
     for (DefinitionName from : spec().tables().map(ViewTable::input).distinct().toList()) {
@@ -89,8 +88,7 @@ record DefaultAtomicity(RunnableGeneration generation, Topics topics, ReplayerCo
       Map<TableName, ColumnUse> uses = new HashMap<>();
       Map<TableName, Table> definitions = new HashMap<>();
       for (ViewTable table : spec().tables().filter(one -> one.input().equals(from)).toList()) {
-        uses.put(
-            table.name(), format < Formats.LOGGED_ROWS ? ColumnUse.WHOLE_ROWS : used.of(table));
+        uses.put(table.name(), used.of(table));
         Optional.ofNullable(tables.get(table)).ifPresent(one -> definitions.put(table.name(), one));
       }
       CutInput input =

@@ -99,8 +99,8 @@ final class ExpressionCheck {
       problems = check(expression, shape(false, table, joins), condition).problems();
       if (typed.computesWithQuotedNumbers()) {
         warnings.add(
-            "%s: this generation treats BIGINT and DECIMAL values as strings, and may treat whole floating-point values as integers. A rebuild under cluster format %d is recommended, and uses the columns' types. %s"
-                .formatted(text, ViewCatalog.FORMAT_OF_NUMBERS, REBUILD));
+            "%s: this generation treats BIGINT and DECIMAL values as strings, and may treat whole floating-point values as integers. A rebuild is recommended, and uses the columns' types. %s"
+                .formatted(text, REBUILD));
       }
     }
     problems.forEach(problem -> errors.add(text + ": " + problem));

@@ -6,7 +6,6 @@ import io.byssus.runtime.kafka.Topics;
 import io.byssus.sinks.NamespaceTarget;
 import io.byssus.tables.SourceDatabases;
 import io.byssus.tables.TableGeneration;
-import io.byssus.tables.TableInput;
 import io.byssus.tables.TableKind.Trait;
 import io.byssus.tables.ViewNames;
 import io.byssus.tables.origin.Table;
@@ -54,7 +53,6 @@ final class FirstLayout {
     if (begun || served || layouts.read().isPresent()) {
       return;
     }
-    int format = context.client().admin().describeCluster().format();
     String yaml =
         TableGeneration.fetch(
                 context.client().definitions(), generation.definition(), generation.number())
@@ -64,15 +62,13 @@ final class FirstLayout {
     try {
       ViewCatalog catalog = ViewCatalog.read(spec, databases);
       tables = catalog.tables();
-      layout =
-          catalog.layout(
-              yaml, format, generation.typed() ? catalog.types(types::results) : Map.of());
+      layout = catalog.layout(yaml, generation.typed() ? catalog.types(types::results) : Map.of());
     } catch (IOException e) {
       boolean calculates =
           !spec.where().equals("true")
               || !spec.having().equals("true")
               || !spec.document().isEmpty();
-      if (calculates && format >= ViewCatalog.FORMAT_OF_NUMBERS && spec.joins().isEmpty()) {
+      if (calculates && spec.joins().isEmpty()) {
         throw new IllegalStateException(
             "waiting for the database, because the view's expressions depend on its column types: "
                 + e.getMessage(),
@@ -85,7 +81,7 @@ final class FirstLayout {
                 + e.getMessage(),
             e);
       }
-      layout = ViewCatalog.uncheckedLayout(spec, format);
+      layout = ViewCatalog.uncheckedLayout(spec);
       layout =
           generation.typed()
               ? layout.with(Map.of(spec.root(), TableType.of(Table.ABSENT)))
@@ -95,10 +91,7 @@ final class FirstLayout {
               + e.getMessage());
     }
     requireFormerColumns(layout);
-    layouts.propose(
-        format < TableInput.FORMAT
-            ? layout
-            : new DefaultAtomicity(generation, topics, context).choose(layout, tables, format));
+    layouts.propose(new DefaultAtomicity(generation, topics, context).choose(layout, tables));
   }
 
   /** The checks of expressions accept a column that is only tested, as with {@code has()}. */

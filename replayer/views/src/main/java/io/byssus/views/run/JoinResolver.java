@@ -60,12 +60,6 @@ public final class JoinResolver {
     return referenced().flatMap(this::compare);
   }
 
-  /** Whether format 2, which compares the primary key's text, accepted a join with this key. */
-  boolean hasPlainForm(JoinKey key) {
-    return (key.references().isEmpty() || key.references().equals(targetTable.primaryKey()))
-        && Set.of(Comparison.EXACT, Comparison.PADDED).containsAll(key.comparisons());
-  }
-
   /** Warns if a join defaults to the primary key although a unique column has the name in by. */
   Optional<String> ambiguity() {
     boolean ambiguous =

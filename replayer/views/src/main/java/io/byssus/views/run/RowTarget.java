@@ -119,7 +119,7 @@ final class RowTarget implements SinkTarget {
           "its key has "
               + RowId.bytes(change.key())
               + " bytes; the limit for views is "
-              + RowId.MOST_KEY_BYTES);
+              + Limits.MAX_VIEW_KEY_BYTES);
     }
     long bytes = tooLarge(fitted(change));
     if (bytes == 0) {

@@ -1,5 +1,6 @@
 package io.byssus.views.run;
 
+import com.google.common.collect.Maps;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.yaml.Definitions;
 import io.byssus.tables.SourceDatabases;
@@ -23,11 +24,6 @@ import java.util.stream.Collectors;
 
 /** The current definitions of a view's tables, and the layout that follows from them. */
 record ViewCatalog(ViewSpec spec, Map<ViewTable, Table> tables) {
-  /** The first format whose replayers read a stored layout. */
-  static final int FORMAT_OF_LAYOUTS = 3;
-
-  /** The first format whose replayers compute with {@code BIGINT} and {@code DECIMAL} values. */
-  static final int FORMAT_OF_NUMBERS = 4;
 
   private record Resolved(
       ViewJoin join, JoinResolver resolver, Optional<JoinKey> key, List<String> problems) {}
@@ -57,45 +53,23 @@ record ViewCatalog(ViewSpec spec, Map<ViewTable, Table> tables) {
    * Checks the view and returns the layout for a new generation.
    *
    * @param yaml the definition that {@link #spec} was read from
-   * @param format the cluster's format
+   * @param types its {@link #types}; empty for a generation without types
    * @throws io.byssus.runtime.config.ConfigException with all problems, each with its line
-   * @throws IllegalStateException if a join needs a higher format
    */
-  ViewLayout layout(String yaml, int format) {
-    return layout(yaml, format, Map.of());
-  }
-
-  /** As {@link #layout(String, int)}, with the {@link #types} of a generation that has them. */
-  ViewLayout layout(String yaml, int format, Map<ViewTable, TableType> types) {
-    Definitions.readStored(
-        yaml, ViewSpec.checked(new CatalogCheck(tables, types, format >= FORMAT_OF_NUMBERS)));
-    List<Resolved> joins = resolve(types);
-    if (format >= FORMAT_OF_LAYOUTS) {
-      var layout =
-          new ViewLayout(
-              joins.stream().map(join -> join.key.orElseThrow()).toList(),
-              true,
-              schemaless(),
-              numbers(format));
-      return types.isEmpty() ? layout : layout.with(types);
-    }
-    for (Resolved each : joins) {
-      if (!each.resolver.hasPlainForm(each.key.orElseThrow())) {
-        throw new IllegalStateException(
-            "join %s on %s needs cluster format %d; upgrade all processes, then run byssus admin finish-upgrade"
-                .formatted(each.join.name(), each.key.get(), FORMAT_OF_LAYOUTS));
-      }
-    }
-    return ViewLayout.plain(spec);
+  ViewLayout layout(String yaml, Map<ViewTable, TableType> types) {
+    Definitions.readStored(yaml, ViewSpec.checked(new CatalogCheck(tables, types, true)));
+    List<JoinKey> keys = resolve(types).stream().map(join -> join.key.orElseThrow()).toList();
+    var layout = new ViewLayout(keys, true, schemaless(), numbers());
+    return types.isEmpty() ? layout : layout.with(types);
   }
 
   /** Returns the layout for a view without joins whose database does not respond. */
-  static ViewLayout uncheckedLayout(ViewSpec spec, int format) {
+  static ViewLayout uncheckedLayout(ViewSpec spec) {
     return new ViewLayout(
         List.of(),
-        format >= FORMAT_OF_LAYOUTS,
+        true,
         List.of(),
-        new ViewCatalog(spec, Map.of(spec.root(), Table.ABSENT)).numbers(format));
+        new ViewCatalog(spec, Map.of(spec.root(), Table.ABSENT)).numbers());
   }
 
   /**
@@ -111,12 +85,8 @@ record ViewCatalog(ViewSpec spec, Map<ViewTable, Table> tables) {
     return types;
   }
 
-  private Map<ViewTable, NumberColumns> numbers(int format) {
-    Map<ViewTable, NumberColumns> numbers = new HashMap<>();
-    if (format >= FORMAT_OF_NUMBERS) {
-      tables.forEach((name, table) -> numbers.put(name, ExpressionCheck.numbers(table)));
-    }
-    return numbers;
+  private Map<ViewTable, NumberColumns> numbers() {
+    return Map.copyOf(Maps.transformValues(tables, ExpressionCheck::numbers));
   }
 
   private List<String> schemaless() {

@@ -69,7 +69,7 @@ public final class ViewTrial {
     SourceDatabases databases = agreement.databases().after(task.newInputs());
     ViewCatalog catalog = ViewCatalog.read(spec, databases);
     var types = catalog.types(agreement::results);
-    ViewLayout layout = catalog.layout(task.yaml(), context.format().getAsInt(), types);
+    ViewLayout layout = catalog.layout(task.yaml(), types);
     if (task.checkOnly()) {
       return TryDefinitionResponse.getDefaultInstance();
     }

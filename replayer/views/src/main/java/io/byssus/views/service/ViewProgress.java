@@ -13,7 +13,6 @@ import io.byssus.proto.internal.v1.ListStoredDefinitionsRequest;
 import io.byssus.proto.views.v1.SourceChange;
 import io.byssus.proto.views.v1.SourceFreshness;
 import io.byssus.runtime.Await;
-import io.byssus.runtime.FreshnessReports;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeSourceSpec;
@@ -172,7 +171,7 @@ public final class ViewProgress {
       return StoredGenerations.page(controlPlane, request.build()).getDefinitionsList().stream()
           .flatMap(definition -> definition.getGenerationsList().stream())
           .filter(generation -> generation.getNumber() == names.generation())
-          .flatMap(generation -> FreshnessReports.of(generation).stream())
+          .map(Generation::getFreshness)
           .map(freshness -> ofInput(freshness, source.input()))
           .findFirst()
           .orElse(InputFreshness.getDefaultInstance());
@@ -182,7 +181,7 @@ public final class ViewProgress {
     }
   }
 
-  /** A replayer of release 4 reports one time for all sources. */
+  /** A generation that no replayer has measured has an obstacle, but no inputs. */
   private static InputFreshness ofInput(Freshness freshness, DefinitionName input) {
     return freshness.getInputsList().stream()
         .filter(one -> one.getKind().equals(input.kind()) && one.getName().equals(input.name()))

@@ -8,7 +8,6 @@ import io.byssus.definitions.Endpoints;
 import io.byssus.definitions.Needs;
 import io.byssus.definitions.Partitions;
 import io.byssus.model.Alert;
-import io.byssus.model.Formats;
 import io.byssus.proto.definitions.v1.Endpoint;
 import io.byssus.runtime.config.Section;
 import io.byssus.runtime.config.Setting;
@@ -18,7 +17,6 @@ import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.DerivedTable;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.cuts.Atomicity;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -218,29 +216,6 @@ public record ViewSpec(
         spec.refer("from", ChangeSourceSpec.KIND.name(), from);
       }
       return spec.isDescribing() ? ViewTable.INVALID : new ViewTable(from, table.required());
-    }
-
-    @Override
-    public Map<String, Integer> settingFormats(ViewSpec spec) {
-      Map<String, Integer> formats = new LinkedHashMap<>();
-      if (spec.root().isDerived()) {
-        formats.put("from: " + spec.root().table(), TableInput.FORMAT);
-      }
-      spec.allJoins()
-          .filter(join -> join.table().isDerived())
-          .map(join -> (join.many() ? "many: " : "one: ") + join.table().table())
-          .forEach(setting -> formats.put(setting, TableInput.FORMAT));
-      if (!spec.indexes().isEmpty()) {
-        formats.put("indexes", TableInput.FORMAT);
-      }
-      if (!spec.having().equals(ALL)) {
-        formats.put("having", Formats.COMPOSITE_INDEXES);
-      }
-      spec.indexes().stream()
-          .filter(ViewIndex::composite)
-          .forEach(index -> formats.put("indexes: " + index.name(), Formats.COMPOSITE_INDEXES));
-      spec.atomicity().ifPresent(any -> formats.put(Atomicity.KEY, TableInput.FORMAT));
-      return formats;
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.byssus.views.index;
 
 import static io.byssus.views.index.IndexesTest.refused;
 import static io.byssus.views.index.MemoryIndex.query;
-import static io.byssus.views.index.MemoryIndex.spec;
 import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -13,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
+import io.byssus.model.Limits;
 import io.byssus.proto.internal.v1.NamespaceEntry;
 import io.byssus.proto.kv.v1.MultiScanRequest;
 import io.byssus.proto.kv.v1.MultiScanResponse;
@@ -22,15 +22,12 @@ import io.byssus.proto.views.v1.QueryRequest;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableRecord.TooLarge;
 import io.byssus.tables.ViewNames;
-import io.byssus.views.pipeline.RowId;
 import io.byssus.views.pipeline.RowIndexer;
 import io.byssus.views.pipeline.RowIndexer.Changes;
 import io.byssus.views.pipeline.RowState;
 import io.byssus.views.pipeline.RowStore.RowWrite;
-import io.byssus.views.spec.ViewSpec;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -57,17 +54,6 @@ class CompositeIndexesTest {
           return CompletableFuture.completedFuture(all.build());
         }
       };
-
-  @Test
-  void everyFormThatRelease4CannotReadNeedsFormat5() {
-    for (String form :
-        List.of("by: [a]", "orderBy: [{a: text}]", "orderBy: {a: text asc}", "each: a, by: a")) {
-      assertEquals(
-          Map.of("indexes", 4, "indexes: i", 5),
-          ViewSpec.KIND.settingFormats(spec("indexes: [{name: i, " + form + "}]")));
-    }
-    assertEquals(Map.of("having", 5), ViewSpec.KIND.settingFormats(spec("having: row.a")));
-  }
 
   @Test
   void invalidDefinitionsAreRefused() {
@@ -103,7 +89,8 @@ class CompositeIndexesTest {
     index.put(5, "{\"tags\":[[\"1\"],{\"a\":[]},null,0]}");
     index.put(6, "{\"s\":\"" + "\\u0000".repeat(1_024) + "\"}");
     index.put(
-        new RowKey("k".repeat(RowId.MOST_KEY_BYTES), ""), "{\"s\":\"" + "é".repeat(512) + "\"}");
+        new RowKey("k".repeat(Limits.MAX_VIEW_KEY_BYTES), ""),
+        "{\"s\":\"" + "é".repeat(512) + "\"}");
     assertEquals(List.of("1", "5"), index.find(query("tag").addBy("0")));
     assertEquals(
         List.of(

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
+import io.byssus.model.Limits;
 import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.internal.v1.ClusterMap;
@@ -22,11 +23,8 @@ import io.byssus.proto.views.v1.QueryRequest;
 import io.byssus.runtime.config.ConfigException;
 import io.byssus.tables.LargeValues;
 import io.byssus.tables.RowKey;
-import io.byssus.views.pipeline.RowId;
-import io.byssus.views.spec.ViewSpec;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -41,9 +39,7 @@ class IndexesTest {
   private final MemoryIndex index = new MemoryIndex(INDEXES);
 
   @Test
-  void onlyViewsWithIndexesNeedTheNewFormat() {
-    assertEquals(Map.of("indexes", 4), ViewSpec.KIND.settingFormats(spec("indexes: " + INDEXES)));
-    assertEquals(Map.of(), ViewSpec.KIND.settingFormats(spec("indexes: []")));
+  void anEmptyListOfIndexesChangesNothing() {
     assertEquals(spec("partitions: 4"), spec("indexes: []"));
   }
 
@@ -153,7 +149,7 @@ class IndexesTest {
 
   @Test
   void theLongestKeyAndValueFitIntoAnEntry() {
-    String key = "k".repeat(RowId.MOST_KEY_BYTES);
+    String key = "k".repeat(Limits.MAX_VIEW_KEY_BYTES);
     index.put(new RowKey(key, ""), "{\"s\":\"" + "\\u0000".repeat(1_024) + "\"}");
     assertEquals(List.of(key), index.find(query("s")));
   }

@@ -81,7 +81,7 @@ final class JoinsTest {
   }
 
   private static ViewLayout layout(String join, int format) throws Exception {
-    return catalog(join).layout(yaml(join, ""), format);
+    return ReleasedLayouts.of(catalog(join), yaml(join, ""), format);
   }
 
   private RowChange row(String json, Object... key) {
@@ -136,12 +136,9 @@ final class JoinsTest {
   }
 
   @Test
-  void underFormat2OnlyItsJoinsAreBuilt() throws Exception {
-    var waits = assertThrows(IllegalStateException.class, () -> layout(BY_NUMBER, 2));
-    assertTrue(waits.getMessage().contains("finish-upgrade"), waits::getMessage);
-    String items = "{many: shop.items, by: invoice}";
-    assertEquals(ViewLayout.plain(catalog(items).spec()), layout(items, 2));
-    assertEquals(List.of(), catalog(items).warnings(layout(items, 2)));
+  void aGenerationOfFormat2WithAPlainJoinNeedsNoRebuild() throws Exception {
+    ViewCatalog catalog = catalog("{many: shop.items, by: invoice}");
+    assertEquals(List.of(), catalog.warnings(ViewLayout.plain(catalog.spec())));
   }
 
   @Test

@@ -56,7 +56,7 @@ final class LocalView implements AutoCloseable {
   private final SourceWeights weights;
 
   LocalView(SourceDatabases databases, String yaml) throws IOException {
-    this(databases, yaml, Formats.TYPES);
+    this(databases, yaml, Formats.HIGHEST);
   }
 
   /** A generation that was begun under a cluster format. */
@@ -70,8 +70,9 @@ final class LocalView implements AutoCloseable {
     ViewSpec spec = Definitions.readStored(yaml, ViewSpec.KIND);
     ViewCatalog catalog = ViewCatalog.read(spec, databases);
     ViewLayout layout =
-        catalog.layout(
-            yaml, format, format >= Formats.TYPES ? catalog.types(input -> results) : Map.of());
+        format >= Formats.OLDEST_RUNNING
+            ? catalog.layout(yaml, catalog.types(input -> results))
+            : ReleasedLayouts.of(catalog, yaml, format);
     plan = new ViewPlan(spec, ViewLayout.fromJson(layout.toJson()));
     pages = new PageFollower(plan, store, this::take, PAGE_SIZE);
     template = new DocumentTemplate(spec, Optional.empty(), layout);

@@ -3,7 +3,6 @@ package io.byssus.views.run;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -12,7 +11,6 @@ import io.byssus.definitions.yaml.Definitions;
 import io.byssus.expressions.JsonValues;
 import io.byssus.model.ErrorValue;
 import io.byssus.proto.definitions.v1.PartStatus;
-import io.byssus.runtime.config.ConfigException;
 import io.byssus.sinks.RowChange;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableRecord;
@@ -261,10 +259,5 @@ abstract class NumberCases {
       capture(view, "orders", "id = 1");
       assertEquals(Map.of(new RowKey("1", ""), "{\"twice\":\"99\"}"), view.documents());
     }
-    ConfigException refused =
-        assertThrows(
-            ConfigException.class,
-            () -> new LocalView(server().databases(), yaml("orders", "where: row.big > 7"), 3));
-    assertTrue(refused.getMessage().contains("finish-upgrade"), refused::getMessage);
   }
 }

@@ -73,7 +73,8 @@ final class ResultJoinsTest {
         "from: View/items, joins: [{name: sold, one: Aggregate/sales, by: price}], document: {sold:"
             + " row.sold.count}";
     var none = new SourceDatabases(name -> null, file -> "");
-    try (var view = new LocalView(none, yaml("View", spec), Formats.TYPES, type.withKeyFields())) {
+    try (var view =
+        new LocalView(none, yaml("View", spec), Formats.HIGHEST, type.withKeyFields())) {
       view.write("View/items", List.of(row("{'price':'2.50'}", "1")));
       view.write("Aggregate/sales", List.of(row("{'count':3}", "2.5")));
       assertEquals("{'sold':3}", document(view, "1"));
@@ -87,7 +88,8 @@ final class ResultJoinsTest {
         "from: View/items, joins: [{name: sold, one: Aggregate/sales, by: price}], document: {sold:"
             + " row.sold.count}";
     var none = new SourceDatabases(name -> null, file -> "");
-    try (var view = new LocalView(none, yaml("View", spec), Formats.TYPES, type.withKeyFields())) {
+    try (var view =
+        new LocalView(none, yaml("View", spec), Formats.HIGHEST, type.withKeyFields())) {
       view.write("View/items", List.of(row("{'price':7.5}", "1")));
       view.write("Aggregate/sales", List.of(row("{'count':3}", "7.50")));
       assertEquals("{'sold':3}", document(view, "1"));

@@ -122,7 +122,7 @@ final class SourceJoinsTest {
   private static ViewLayout layout(String join) throws Exception {
     String yaml = view(join, "row.id");
     return ViewCatalog.read(Definitions.readStored(yaml, ViewSpec.KIND), databases)
-        .layout(yaml, ViewCatalog.FORMAT_OF_LAYOUTS);
+        .layout(yaml, Map.of());
   }
 
   private RowChange row(String json, String... key) {
@@ -275,7 +275,7 @@ final class SourceJoinsTest {
         "DROP TABLE IF EXISTS d", "CREATE TABLE d (id int PRIMARY KEY, x " + before + ")");
     String yaml = definition("View", "from: pg, table: public.d, document: {v: row.x / 2}");
     ViewSpec spec = Definitions.readStored(yaml, ViewSpec.KIND);
-    ViewLayout layout = ViewCatalog.read(spec, databases).layout(yaml, format);
+    ViewLayout layout = ReleasedLayouts.of(ViewCatalog.read(spec, databases), yaml, format);
     postgres.execute("ALTER TABLE d ALTER x TYPE " + after);
 
     String warnings =

@@ -55,20 +55,13 @@ final class ViewsOverResultsTest {
   }
 
   @Test
-  void resultsNeedPermissionsAndFormat4() {
+  void resultsNeedPermissions() {
     ViewSpec view = read("from: View/a, joins: [{one: Segment/b, by: id}, {many: Sink/c}]");
     Needs needs = new Needs().serves("v");
     needs.readsResults(new DefinitionName("View", "a"));
     needs.readsResults(new DefinitionName("Segment", "b"));
     needs.readsResults(new DefinitionName("Sink", "c"));
     assertEquals(needs.toList(), ViewSpec.KIND.needs("v", view).toList());
-    assertEquals(
-        Map.of("from: View/a", 4, "one: Segment/b", 4, "many: Sink/c", 4),
-        ViewSpec.KIND.settingFormats(view));
-    assertEquals(
-        Map.of(),
-        ViewSpec.KIND.settingFormats(
-            read("from: shop, table: shop.a/b, joins: [{name: c, one: shop/c.d, by: id}]")));
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.model.Formats;
 import io.byssus.model.parts.PartWriter;
 import io.byssus.proto.admin.v1.DiskUsage;
 import io.byssus.proto.admin.v1.LoadRecord;
@@ -69,7 +70,11 @@ class PartServiceTest {
   }
 
   private ClusterImage map() {
-    Cluster.Builder cluster = Cluster.newBuilder().setClusterId(CLUSTER).setShardCount(2);
+    Cluster.Builder cluster =
+        Cluster.newBuilder()
+            .setLogFormatVersion(Formats.OLDEST_RUNNING)
+            .setClusterId(CLUSTER)
+            .setShardCount(2);
     return ClusterImage.of(
         ClusterMap.newBuilder().setCluster(cluster).addNamespaces(staging).build());
   }

@@ -11,7 +11,6 @@ import io.byssus.client.definitions.GenerationState;
 import io.byssus.client.definitions.Guarantee;
 import io.byssus.client.definitions.PartDescription;
 import io.byssus.client.definitions.Trial;
-import io.byssus.clustermap.health.ReleasedParts;
 import io.byssus.proto.definitions.v1.Definition;
 import io.byssus.proto.definitions.v1.Endpoint;
 import io.byssus.proto.definitions.v1.Generation;
@@ -77,9 +76,7 @@ public final class DefinitionCodec {
     return new DefinitionDescription(
         definition.getKind(),
         definition.getName(),
-        definition.getGenerationsList().stream()
-            .map(each -> generation(definition.getKind(), each))
-            .toList(),
+        definition.getGenerationsList().stream().map(DefinitionCodec::generation).toList(),
         endpoints(definition.getReadsList()),
         endpoints(definition.getWritesList()),
         Optional.of(definition.getTable()).filter(table -> !table.isEmpty()),
@@ -102,7 +99,7 @@ public final class DefinitionCodec {
         .toList();
   }
 
-  private static GenerationDescription generation(String kind, Generation generation) {
+  private static GenerationDescription generation(Generation generation) {
     List<GenerationInput> inputs =
         generation.getInputsList().stream()
             .map(each -> new GenerationInput(each.getKind(), each.getName(), each.getGeneration()))
@@ -117,9 +114,7 @@ public final class DefinitionCodec {
             .map(Instant::ofEpochMilli),
         inputs,
         generation.getNamespacesMap(),
-        generation.getStatusList().stream()
-            .flatMap(status -> parts(ReleasedParts.typed(kind, status)))
-            .toList(),
+        generation.getStatusList().stream().flatMap(DefinitionCodec::parts).toList(),
         generation.getFrozen(),
         Optional.of(generation.getAuthor()).filter(author -> !author.isEmpty()),
         generation.getProblemsList().stream()

@@ -8,11 +8,8 @@ import io.byssus.proto.kv.v1.KvServiceGrpc;
 import io.byssus.proto.kv.v1.MultiWriteRequest;
 import io.byssus.proto.kv.v1.StreamedWrite;
 import io.byssus.proto.kv.v1.WriteEntry;
-import io.byssus.proto.kv.v1.WriteStreamOpen;
-import io.byssus.proto.kv.v1.WriteStreamRequest;
 import io.byssus.proto.kv.v1.WriteStreamResponse;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 
 /**
  * Packs writes into the messages of one gRPC call. Consecutive writes share an entry if they can.
@@ -23,48 +20,20 @@ final class WriteMessages {
 
   private static final long MAX_BYTES = 512 * 1024;
 
-  private final Attempt<?, WriteStreamResponse> call;
-  private final Consumer<MultiWriteRequest> sender;
+  private final Attempt<MultiWriteRequest, WriteStreamResponse> call;
   private MultiWriteRequest.Builder message = MultiWriteRequest.newBuilder();
   private WriteEntry.Builder entry;
   private OpenWrite previous;
   private int writes;
   private long bytes;
 
-  private WriteMessages(Attempt<?, WriteStreamResponse> call, Consumer<MultiWriteRequest> sender) {
-    this.call = call;
-    this.sender = sender;
-  }
-
-  /** Starts a {@code MultiWrite}, or as a fallback a {@code WriteStream} for the first write. */
-  static WriteMessages open(
-      Dispatcher dispatcher,
-      boolean fallback,
-      OpenWrite first,
-      Attempt.Listener<WriteStreamResponse> listener) {
-    if (!fallback) {
-      var call = new Attempt<>(dispatcher, KvServiceGrpc.getMultiWriteMethod(), listener);
-      // The stream must be admitted for its most critical write; entries are shed one by one.
-      CallTag tag = new CallTag(first.terms.requestId(), Criticality.CRITICAL);
-      call.openStream(MultiWriteRequest.getDefaultInstance(), tag);
-      return new WriteMessages(call, call::send);
-    }
-    var call = new Attempt<>(dispatcher, KvServiceGrpc.getWriteStreamMethod(), listener);
-    WriteStreamOpen.Builder open =
-        WriteStreamOpen.newBuilder()
-            .setNamespace(first.target.name)
-            .setWriterId(first.writer().id())
-            .setNamespaceId(first.namespace.id())
-            .setAcknowledgement(first.terms.acknowledgement())
-            .setLoggedTogether(true);
-    call.openStream(WriteStreamRequest.newBuilder().setOpen(open).build(), first.terms.tag());
-    return new WriteMessages(call, message -> call.send(withoutTerms(message)));
-  }
-
-  private static WriteStreamRequest withoutTerms(MultiWriteRequest message) {
-    WriteStreamRequest.Builder request = WriteStreamRequest.newBuilder();
-    message.getEntriesList().forEach(entry -> request.addAllWrites(entry.getWritesList()));
-    return request.build();
+  /** Starts a {@code MultiWrite}. */
+  WriteMessages(
+      Dispatcher dispatcher, OpenWrite first, Attempt.Listener<WriteStreamResponse> listener) {
+    call = new Attempt<>(dispatcher, KvServiceGrpc.getMultiWriteMethod(), listener);
+    // The stream must be admitted for its most critical write; entries are shed one by one.
+    CallTag tag = new CallTag(first.terms.requestId(), Criticality.CRITICAL);
+    call.openStream(MultiWriteRequest.getDefaultInstance(), tag);
   }
 
   /** Whether another write may be added without piling up messages in the connection. */
@@ -136,7 +105,7 @@ final class WriteMessages {
       message = MultiWriteRequest.newBuilder();
       writes = 0;
       bytes = 0;
-      sender.accept(full);
+      call.send(full);
     }
   }
 

@@ -9,7 +9,6 @@ import io.byssus.proto.kv.v1.WriteResponse;
 import io.byssus.proto.kv.v1.WriteResult;
 import io.byssus.proto.kv.v1.WriteStreamOpened;
 import io.byssus.proto.kv.v1.WriteStreamResponse;
-import io.grpc.Status;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -33,9 +32,6 @@ final class WriteStreamCall implements Attempt.Listener<WriteStreamResponse> {
   /** An unused stream is closed after this time, which lets its connection become idle. */
   private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  /** The same for a fallback stream, of which a dispatcher accepts only 1,024 from all clients. */
-  private static final long FALLBACK_IDLE_NANOS = TimeUnit.SECONDS.toNanos(2);
-
   /** The timeout of a copy that has none of its own; the same as on a {@code WriteStream}. */
   private static final long MAX_COPY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -43,7 +39,6 @@ final class WriteStreamCall implements Attempt.Listener<WriteStreamResponse> {
   private final WriteStreams streams;
   private final Dispatcher dispatcher;
   private final long attemptNanos;
-  private final boolean fallback;
   private final WriteMessages messages;
   private final Map<WriteTarget.Queue, Lane> lanes = new LinkedHashMap<>();
   private final UnansweredWrites<OpenWrite> unanswered = new UnansweredWrites<>();
@@ -62,24 +57,18 @@ final class WriteStreamCall implements Attempt.Listener<WriteStreamResponse> {
     long bytes;
   }
 
-  /**
-   * Opens a stream.
-   *
-   * @param fallback whether it is a {@code WriteStream}, for writes with the terms of {@code first}
-   */
+  /** Opens a stream. */
   WriteStreamCall(
       WriterLoop loop,
       WriteStreams streams,
       Dispatcher dispatcher,
       long attemptNanos,
-      boolean fallback,
       OpenWrite first) {
     this.loop = loop;
     this.streams = streams;
     this.dispatcher = dispatcher;
     this.attemptNanos = attemptNanos;
-    this.fallback = fallback;
-    this.messages = WriteMessages.open(dispatcher, fallback, first, this);
+    this.messages = new WriteMessages(dispatcher, first, this);
     expectResponse();
   }
 
@@ -178,11 +167,11 @@ final class WriteStreamCall implements Attempt.Listener<WriteStreamResponse> {
   }
 
   private int maxWrites() {
-    return opened.getWindowWrites() - (fallback ? 0 : unanswered.size());
+    return opened.getWindowWrites() - unanswered.size();
   }
 
   private boolean hasRoom(Lane lane, OpenWrite write) {
-    long maxBytes = opened.getWindowBytes() - (fallback ? 0 : unansweredBytes);
+    long maxBytes = opened.getWindowBytes() - unansweredBytes;
     long bytes = lane.writes == 0 ? 1 : lane.bytes + write.windowBytes;
     boolean congested = write.isBulk() && lane.writes >= write.queue().window.writes();
     return !congested && lane.writes < maxWrites() && bytes <= maxBytes && messages.isWritable();
@@ -279,8 +268,7 @@ final class WriteStreamCall implements Attempt.Listener<WriteStreamResponse> {
 
   /** Ends the stream if a response is overdue, or if it is unused. */
   void sweep() {
-    long idleNanos = fallback ? FALLBACK_IDLE_NANOS : IDLE_NANOS;
-    long dueAt = heardAt + (isIdle() ? idleNanos : attemptNanos);
+    long dueAt = heardAt + (isIdle() ? IDLE_NANOS : attemptNanos);
     if (dueAt - loop.now() > 0) {
       loop.sweepAt(dueAt);
       return;
@@ -301,7 +289,7 @@ final class WriteStreamCall implements Attempt.Listener<WriteStreamResponse> {
     close();
     CallFailure failure = cause == null ? CallFailure.endedEarly() : cause;
     // A dispatcher that stops ends a MultiWrite only after it has answered all writes that it read.
-    boolean unread = !fallback && cause != null && cause.code() == ErrorCode.SHUTTING_DOWN;
+    boolean unread = cause != null && cause.code() == ErrorCode.SHUTTING_DOWN;
     List<OpenWrite> writes = new ArrayList<>(unanswered.all());
     for (OpenWrite write : writes) {
       write.sentOn = null;
@@ -311,17 +299,7 @@ final class WriteStreamCall implements Attempt.Listener<WriteStreamResponse> {
     }
     lanes.values().forEach(lane -> writes.addAll(lane.queued));
     writes.removeIf(OpenWrite::isEnded);
-    if (!fallback && opened == null && failure.status() == Status.Code.UNIMPLEMENTED) {
-      streams.fallBack(dispatcher, writes);
-    } else {
-      writes.forEach(write -> loop.attemptFailed(write, failure));
-    }
-  }
-
-  void closeIfIdle() {
-    if (isIdle()) {
-      close();
-    }
+    writes.forEach(write -> loop.attemptFailed(write, failure));
   }
 
   void close() {
