@@ -13,6 +13,8 @@ import java.util.function.Supplier;
 /** Reads a token from a file each time, so that the file can be replaced. Thread-safe. */
 public final class TokenFile implements Supplier<String> {
 
+  private static final int MAX_BYTES = 64 * 1024;
+
   private final Path file;
   private String fromPipe;
 
@@ -32,7 +34,7 @@ public final class TokenFile implements Supplier<String> {
       return fromPipe;
     }
     try {
-      String token = BearerToken.stripped(Utf8Text.read(file));
+      String token = BearerToken.stripped(Utf8Text.read(file, MAX_BYTES));
       // A pipe, such as that of a shell's <(command), can be read only once.
       fromPipe = Files.isRegularFile(file) ? null : token;
       return token;

@@ -34,7 +34,7 @@ final class TokenFileTest {
     Path file = directory.resolve("token");
     assertEquals("cannot use the token file " + file + ": it does not exist", problem(file));
     assertFalse(problem(Files.writeString(file, "token: hunter2")).contains("hunter2"));
-    assertTrue(problem(Files.writeString(file, "x".repeat(17 << 20))).contains("larger than"));
+    assertTrue(problem(Files.writeString(file, "x".repeat(70_000))).contains("larger than"));
 
     String token = "byssus_0123456789abcdef_" + "7".repeat(64);
     assertFalse(problem(directory.resolve(token)).contains("7777777777777777"));
