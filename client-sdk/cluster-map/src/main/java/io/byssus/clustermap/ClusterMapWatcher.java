@@ -89,9 +89,9 @@ public final class ClusterMapWatcher implements AutoCloseable {
   }
 
   /**
-   * Like the other, for a process that has opened the cluster's log: a map with another log is
-   * never applied. The cluster was initialised anew then, before it was used, and the process has
-   * to begin anew. Neither is a map below the {@link FormatFloor}.
+   * Starts to follow the map for a node, which never applies a map below the {@link FormatFloor} or
+   * with another log. Another log means that the cluster was initialised again, so the node must
+   * restart.
    *
    * @param logReplaced is run once, on the watcher's thread
    */

@@ -21,7 +21,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Function;
-import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
@@ -47,12 +46,10 @@ final class GenerationHost implements AutoCloseable {
    *
    * @param connectorsGone whether no connector of an owner is left, see {@link
    *     ReadGeneration#connectorOwner}
-   * @param format the cluster's format
    */
   record Shared(
       Predicate<String> connectorsGone,
       Supplier<Lineage> lineage,
-      IntSupplier format,
       Duration settle,
       SleepHost sleep,
       ProcessGuard guard) {}

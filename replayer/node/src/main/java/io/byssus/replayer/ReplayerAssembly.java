@@ -60,7 +60,6 @@ final class ReplayerAssembly implements NodeRuntime.Assembly {
             new GenerationHost.Shared(
                 connect::gone,
                 () -> Lineage.of(map.current()),
-                () -> map.current().format(),
                 GenerationHost.SETTLE,
                 new SleepHost(config.sleepAfter(), this::stepGenerations),
                 guard),

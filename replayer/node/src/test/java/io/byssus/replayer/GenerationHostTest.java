@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.byssus.clustermap.Lineage;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.RunnableGeneration;
-import io.byssus.model.Formats;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.definitions.v1.PartStatus.State;
 import io.byssus.proto.internal.v1.GenerationReport;
@@ -38,7 +37,6 @@ class GenerationHostTest {
           new GenerationHost.Shared(
               owner -> !connectorsLeft.contains(owner),
               () -> lineage,
-              () -> Formats.HIGHEST,
               Duration.ofMillis(50),
               new SleepHost(Duration.ofMinutes(5), () -> {}),
               new ProcessGuard(Path.of("no-such-journal"), () -> null, () -> {})),

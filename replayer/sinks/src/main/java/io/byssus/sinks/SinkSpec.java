@@ -7,7 +7,6 @@ import io.byssus.tables.TableKind.Trait;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TablePatterns;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -25,19 +24,6 @@ public record SinkSpec(DefinitionName from, List<String> tables, TargetSpec targ
 
   public SinkSpec {
     tables = List.copyOf(tables);
-  }
-
-  @Override
-  public boolean equals(Object other) {
-    return other instanceof SinkSpec spec
-        && from.equals(spec.from)
-        && tables.equals(spec.tables)
-        && target.equals(spec.target);
-  }
-
-  @Override
-  public int hashCode() {
-    return Objects.hash(from, tables, target);
   }
 
   /** Whether a table of the change source is carried. */

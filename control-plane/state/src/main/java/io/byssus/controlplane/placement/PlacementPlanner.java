@@ -35,7 +35,7 @@ import java.util.stream.Stream;
 public final class PlacementPlanner {
 
   /** So many replicas of a shard are listed at the most, those that are to leave among them. */
-  public static final int MOST_LISTED = 14;
+  public static final int MAX_LISTED = 14;
 
   private final long replaceAfterMillis;
 

@@ -112,7 +112,7 @@ final class ShardReconciler {
 
   /** One more replica would be refused, and with it the plan for all other shards. */
   private boolean isFull(ShardAssignment now) {
-    return now.getReplicasCount() >= PlacementPlanner.MOST_LISTED;
+    return now.getReplicasCount() >= PlacementPlanner.MAX_LISTED;
   }
 
   /**

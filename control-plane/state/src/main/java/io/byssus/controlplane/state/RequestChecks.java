@@ -29,7 +29,7 @@ public final class RequestChecks {
   static final int MAX_REPLICAS = 7;
 
   /** Replicas of a shard while it moves: those that go are listed until the others are ready. */
-  static final int MAX_LISTED = PlacementPlanner.MOST_LISTED;
+  static final int MAX_LISTED = PlacementPlanner.MAX_LISTED;
 
   static final int MAX_NODES = 10_000;
   static final int MAX_NAMESPACES = 10_000;

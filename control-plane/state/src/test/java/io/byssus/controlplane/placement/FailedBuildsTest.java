@@ -197,9 +197,9 @@ class FailedBuildsTest {
         ClusterMap.newBuilder()
             .setCluster(Cluster.newBuilder().setReplicationFactor(1).setLogFormatVersion(2));
     ShardAssignment.Builder shard = ShardAssignment.newBuilder();
-    for (int i = 0; i <= PlacementPlanner.MOST_LISTED; i++) {
+    for (int i = 0; i <= PlacementPlanner.MAX_LISTED; i++) {
       map.addNodes(Node.newBuilder().setNodeId("s" + i).setRole(NodeRole.SERVER).setUp(true));
-      if (i < PlacementPlanner.MOST_LISTED) {
+      if (i < PlacementPlanner.MAX_LISTED) {
         shard.addReplicas("s" + i);
       }
     }

@@ -97,7 +97,7 @@ class GivenUpBuildsTest {
   @Test
   void aShardIsListedOnNoMoreServersThanAreTaken() {
     List<String> listed =
-        IntStream.range(0, PlacementPlanner.MOST_LISTED).mapToObj(i -> "s" + (i + 1)).toList();
+        IntStream.range(0, PlacementPlanner.MAX_LISTED).mapToObj(i -> "s" + (i + 1)).toList();
     ClusterMap.Builder map = servers(listed.size() + 1, 3, 3).addShards(shard(0, listed));
     ClusterImage image = ClusterImage.of(map.build());
     ShardReconciler reconciler =
