@@ -9,6 +9,7 @@ import io.byssus.definitions.family.Family;
 import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.model.Formats;
 import io.byssus.runtime.config.Section;
 import java.util.List;
 import java.util.Map;
@@ -54,7 +55,8 @@ public final class CopiesFamily implements Family {
     /** The test's cluster has format 1. */
     @Override
     public Map<String, Integer> settingFormats(Source source) {
-      return Map.of("partitions", source.partitions() > 100 ? 4 : 1);
+      return Map.of(
+          "partitions", source.partitions() > 100 ? Formats.HIGHEST : Formats.OLDEST_RUNNING);
     }
 
     @Override

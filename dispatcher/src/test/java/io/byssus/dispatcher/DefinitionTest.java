@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.FieldProblem;
+import io.byssus.model.Formats;
 import io.byssus.proto.definitions.v1.AppliedDefinition;
 import io.byssus.proto.definitions.v1.ApplyDefinitionsRequest;
 import io.byssus.proto.definitions.v1.Definition;
@@ -128,7 +129,9 @@ class DefinitionTest {
     ByssusException early = refused(source("wide", "  partitions: 200\n"));
     assertEquals(ErrorCode.FORMAT_NOT_RAISED, early.code());
     assertTrue(
-        early.getMessage().startsWith("'partitions' in Source wide needs cluster format 4"),
+        early
+            .getMessage()
+            .startsWith("'partitions' in Source wide needs cluster format " + Formats.HIGHEST),
         early::toString);
   }
 

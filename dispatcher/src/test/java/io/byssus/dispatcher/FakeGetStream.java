@@ -8,6 +8,8 @@ import io.byssus.proto.internal.v1.ShardGetQuestion;
 import io.byssus.proto.internal.v1.ShardGetRequest;
 import io.byssus.proto.internal.v1.ShardGetStreamRequest;
 import io.byssus.proto.internal.v1.ShardGetStreamResponse;
+import io.byssus.proto.internal.v1.ShardMultiScanRequest;
+import io.byssus.proto.internal.v1.ShardMultiScanResponse;
 import io.byssus.proto.kv.v1.GetResponse;
 import io.byssus.proto.kv.v1.KeyError;
 import io.grpc.Context;
@@ -16,10 +18,12 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 
 /** Answers each question of a stream as a fake server answers a call, in a context of its own. */
 final class FakeGetStream implements StreamObserver<ShardGetStreamRequest> {
   private final BiConsumer<ShardGetRequest, StreamObserver<GetResponse>> get;
+  private final BiConsumer<ShardMultiScanRequest, StreamObserver<ShardMultiScanResponse>> scan;
   private final Executor threads;
   private final HeaderTaker headers;
   private final StreamObserver<ShardGetStreamResponse> caller;
@@ -33,10 +37,12 @@ final class FakeGetStream implements StreamObserver<ShardGetStreamRequest> {
    */
   FakeGetStream(
       BiConsumer<ShardGetRequest, StreamObserver<GetResponse>> get,
+      BiConsumer<ShardMultiScanRequest, StreamObserver<ShardMultiScanResponse>> scan,
       Executor threads,
       HeaderTaker headers,
       StreamObserver<ShardGetStreamResponse> caller) {
     this.get = get;
+    this.scan = scan;
     this.threads = threads;
     this.headers = headers;
     this.caller = caller;
@@ -51,7 +57,15 @@ final class FakeGetStream implements StreamObserver<ShardGetStreamRequest> {
       headers.take(question);
       Context.CancellableContext context = call.withCancellation();
       open.put(question.getId(), context);
-      threads.execute(context.wrap(() -> get.accept(question.getGet(), new Answer(question))));
+      threads.execute(context.wrap(() -> serve(question)));
+    }
+  }
+
+  private void serve(ShardGetQuestion question) {
+    if (question.hasScan()) {
+      scan.accept(question.getScan(), new Answer<>(question, ShardGetAnswer.newBuilder()::setPage));
+    } else {
+      get.accept(question.getGet(), new Answer<>(question, ShardGetAnswer.newBuilder()::setRecord));
     }
   }
 
@@ -72,16 +86,18 @@ final class FakeGetStream implements StreamObserver<ShardGetStreamRequest> {
     open.keySet().forEach(this::end);
   }
 
-  private final class Answer implements StreamObserver<GetResponse> {
+  private final class Answer<A> implements StreamObserver<A> {
     private final ShardGetQuestion question;
+    private final Function<A, ShardGetAnswer.Builder> wrap;
 
-    Answer(ShardGetQuestion question) {
+    Answer(ShardGetQuestion question, Function<A, ShardGetAnswer.Builder> wrap) {
+      this.wrap = wrap;
       this.question = question;
     }
 
     @Override
-    public void onNext(GetResponse record) {
-      send(ShardGetAnswer.newBuilder().setRecord(record));
+    public void onNext(A answer) {
+      send(wrap.apply(answer));
     }
 
     @Override

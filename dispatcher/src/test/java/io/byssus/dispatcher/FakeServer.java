@@ -213,7 +213,7 @@ final class FakeServer extends ShardServiceGrpc.ShardServiceImplBase implements 
   @Override
   public StreamObserver<ShardGetStreamRequest> getStream(
       StreamObserver<ShardGetStreamResponse> caller) {
-    return new FakeGetStream(this::get, threads, headers, caller);
+    return new FakeGetStream(this::get, this::multiScan, threads, headers, caller);
   }
 
   @Override

@@ -293,7 +293,10 @@ class NamespaceTest {
 
   private void serve(NamespaceEntry entry, String name) {
     cluster.controlPlane.change(
-        MapChange.newBuilder().setNamespace(entry.toBuilder().setServedAs(name)).build());
+        MapChange.newBuilder()
+            .setNamespace(
+                entry.toBuilder().setServedAs(name).setWasServedAs(name.isEmpty() ? "films" : ""))
+            .build());
   }
 
   @Test

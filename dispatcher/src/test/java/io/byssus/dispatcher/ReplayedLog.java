@@ -3,6 +3,7 @@ package io.byssus.dispatcher;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.byssus.fakes.InMemoryWal;
+import io.byssus.fakes.SingleWrites;
 import io.byssus.model.Position;
 import io.byssus.proto.internal.v1.OutcomeKind;
 import io.byssus.proto.internal.v1.ShardGetRequest;
@@ -193,19 +194,24 @@ final class ReplayedLog {
       if (entry.offset() >= frozenAt) {
         break;
       }
-      apply(shard, entry);
+      long position = Position.pack(FakeServer.INCARNATION, entry.offset());
+      writes(entry).forEach(record -> apply(shard, record, position));
       shard.applied = entry.offset();
     }
     return shard;
   }
 
-  private static void apply(ShardState shard, LogEntry entry) {
-    LogRecord record;
+  /** Unpacks a block, and returns any other record as it is. */
+  static List<LogRecord> writes(LogEntry entry) {
     try {
-      record = LogRecord.parseFrom(entry.bytes());
+      LogRecord record = LogRecord.parseFrom(entry.bytes());
+      return record.hasBlock() ? SingleWrites.of(record) : List.of(record);
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalStateException(e);
     }
+  }
+
+  private static void apply(ShardState shard, LogRecord record, long position) {
     String stamp = stamp(record.getStamp());
     if (shard.outcomes.containsKey(stamp)) {
       return;
@@ -214,7 +220,6 @@ final class ReplayedLog {
         shard.partitions.computeIfAbsent(
             partition(record.getNamespaceId(), record.getWrite().getPartitionKey()),
             name -> sorted());
-    long position = Position.pack(FakeServer.INCARNATION, entry.offset());
     WriteOutcome outcome = FakeApplier.apply(partition, record.getWrite(), position);
     shard.outcomes.put(stamp, outcome);
     if (outcome.getKind() == OutcomeKind.OUTCOME_APPLIED) {

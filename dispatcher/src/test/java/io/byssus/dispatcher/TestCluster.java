@@ -7,6 +7,7 @@ import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.Formats;
 import io.byssus.model.GrpcErrors;
+import io.byssus.model.WriteBlocks;
 import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.proto.internal.v1.Cluster;
 import io.byssus.proto.internal.v1.LogIdentity;
@@ -26,7 +27,6 @@ import io.byssus.runtime.ProcessConfig;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.node.NodeRuntime;
-import io.byssus.wal.LogEntry;
 import io.byssus.wal.Wal;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
@@ -257,21 +257,21 @@ public final class TestCluster implements AutoCloseable {
     return ByteString.copyFromUtf8(text);
   }
 
-  /** All records of a shard's log. */
-  List<LogRecord> log(int shard) throws IOException {
-    List<LogRecord> records = new ArrayList<>();
-    for (LogEntry entry : wal.read(shard, 0)) {
-      records.add(LogRecord.parseFrom(entry.bytes()));
-    }
-    return records;
+  /** The writes of a shard's log, each as a record of its own. */
+  List<LogRecord> log(int shard) {
+    return wal.read(shard, 0).stream()
+        .flatMap(entry -> ReplayedLog.writes(entry).stream())
+        .toList();
   }
 
+  /** The number of writes in the log. */
   long logged() {
-    long records = 0;
+    long writes = 0;
     for (int shard = 0; shard < SHARDS; shard++) {
-      records += wal.read(shard, 0).size();
+      writes +=
+          wal.read(shard, 0).stream().mapToInt(entry -> WriteBlocks.weight(entry.bytes())).sum();
     }
-    return records;
+    return writes;
   }
 
   /** The error with which a call fails. */
