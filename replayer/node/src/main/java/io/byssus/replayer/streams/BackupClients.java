@@ -11,8 +11,10 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
@@ -23,6 +25,8 @@ import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.streams.KafkaClientSupplier;
+import org.apache.kafka.streams.KafkaStreams;
+import org.apache.kafka.streams.Topology;
 
 /**
  * Supplies Kafka Streams with clients that keep an {@link OffsetBackup} of its group. Streams has
@@ -30,6 +34,11 @@ import org.apache.kafka.streams.KafkaClientSupplier;
  * is not affected.
  */
 public final class BackupClients implements KafkaClientSupplier {
+  private static final String POLL_INTERVAL = ConsumerConfig.MAX_POLL_INTERVAL_MS_CONFIG;
+
+  /** A thread with buffered records polls after half of this. See decision 0078. */
+  private static final int THREAD_POLL_INTERVAL_MILLIS = 2_000;
+
   private final KafkaClients kafka;
   private final OffsetBackup backup;
   private final RecordGate gate;
@@ -65,6 +74,12 @@ public final class BackupClients implements KafkaClientSupplier {
     return this;
   }
 
+  /** Creates an application that uses these clients. */
+  public KafkaStreams newStreams(Topology topology, Properties settings) {
+    settings.put(POLL_INTERVAL, THREAD_POLL_INTERVAL_MILLIS);
+    return new KafkaStreams(topology, settings, this);
+  }
+
   @Override
   @SuppressWarnings("unchecked") // The types are those of the intercepted method.
   public Producer<byte[], byte[]> getProducer(Map<String, Object> config) {
@@ -98,7 +113,10 @@ public final class BackupClients implements KafkaClientSupplier {
   @Override
   @SuppressWarnings("unchecked") // The proxy forwards to a consumer of these types.
   public Consumer<byte[], byte[]> getConsumer(Map<String, Object> config) {
-    Consumer<byte[], byte[]> consumer = kafka.consumer(clientId(config), config);
+    // The group must not expel a thread after the interval that only makes it poll.
+    Map<String, Object> settings = new HashMap<>(config);
+    settings.remove(POLL_INTERVAL);
+    Consumer<byte[], byte[]> consumer = kafka.consumer(clientId(config), settings);
     var timeout = new PollTimeout();
     var commits = new CommitInterval(gate.batched());
     var gated = new GatedConsumer(consumer, gate);

@@ -1,9 +1,11 @@
 package io.byssus.replayer.streams;
 
+import com.google.common.collect.Sets;
 import io.byssus.runtime.LibraryField;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.common.TopicPartition;
@@ -37,26 +39,31 @@ final class CommitInterval {
   /**
    * Sets the interval with which the calling thread processes the records of a poll.
    *
-   * @return the number of the consumer's partitions with a backlog; 0 if the poll was empty
+   * @return the number of the consumer's partitions with a backlog; 0 if it is reading none
    */
   int adjust(Consumer<?, ?> consumer, ConsumerRecords<?, ?> polled) {
     if (!(Thread.currentThread() instanceof StreamThread thread)) {
       return 0;
     }
+    Set<TopicPartition> read = polled.partitions();
     if (!behindSince.isEmpty()) {
       behindSince.keySet().retainAll(consumer.assignment());
       behindSince.keySet().removeIf(partition -> !isBehind(consumer, partition));
+      // Kafka Streams pauses a partition while its buffer is full.
+      read =
+          Sets.union(read, Sets.intersection(behindSince.keySet(), consumer.paused()))
+              .immutableCopy();
     }
     long now = System.nanoTime();
     boolean backlog = false;
-    for (TopicPartition partition : polled.partitions()) {
+    for (TopicPartition partition : read) {
       if (isBehind(consumer, partition)) {
         backlog |= now - behindSince.computeIfAbsent(partition, first -> now) >= MIN_BACKLOG_NANOS;
       }
     }
     Duration interval = backlog ? WITH_BACKLOG : StreamsSettings.COMMIT_INTERVAL;
-    MILLIS.set(thread, batched && polled.isEmpty() ? 0 : interval.toMillis());
-    return polled.isEmpty() ? 0 : behindSince.size();
+    MILLIS.set(thread, batched && read.isEmpty() ? 0 : interval.toMillis());
+    return read.isEmpty() ? 0 : behindSince.size();
   }
 
   private static boolean isBehind(Consumer<?, ?> consumer, TopicPartition partition) {

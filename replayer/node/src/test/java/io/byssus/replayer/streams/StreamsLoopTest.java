@@ -77,6 +77,7 @@ final class StreamsLoopTest {
   private final class Stalling implements StreamsLoop.Application {
     private final AtomicInteger starts = new AtomicInteger();
     private volatile KafkaStreams streams;
+    private final AtomicInteger polls = new AtomicInteger();
     private volatile boolean paused;
 
     /** A topic that a second task processes at 50 records a second. */
@@ -97,10 +98,10 @@ final class StreamsLoopTest {
           topic ->
               builder.stream(topic, Consumed.with(Serdes.ByteArray(), Serdes.ByteArray()))
                   .foreach((key, value) -> backlog.ifPresent(still -> workSlowly())));
-      settings.put("max.poll.records", 50);
       streams =
-          new KafkaStreams(
-              topology.orElseGet(builder::build), settings, new BackupClients(kafka, backup, gate));
+          new BackupClients(kafka, backup, gate)
+              .afterEachPoll(polls::incrementAndGet)
+              .newStreams(topology.orElseGet(builder::build), settings);
       return streams;
     }
 
@@ -176,14 +177,14 @@ final class StreamsLoopTest {
   }
 
   @Test
-  void aBacklogIsCommittedAtMostOnceASecond() {
-    createBacklog(2_000);
+  void aSlowBacklogIsCommittedAtMostOnceASecondAndDelaysNoPoll() {
+    createBacklog(4_000);
     var partition = new TopicPartition("backlog", 0);
     Set<Long> offsets = new ConcurrentSkipListSet<>();
     startLoop();
     await().atMost(TIMEOUT).until(() -> topics.committed(NAME).getOrDefault(partition, 0L) > 200);
+    int polls = application.polls.get();
     long start = System.nanoTime();
-
     await()
         .atMost(TIMEOUT)
         .until(
@@ -195,8 +196,10 @@ final class StreamsLoopTest {
     // Eight values span six intervals, and the first commit can become visible late.
     Duration elapsed = Duration.ofNanos(System.nanoTime() - start);
     assertTrue(elapsed.dividedBy(CommitInterval.WITH_BACKLOG) >= 5, offsets + " in " + elapsed);
+    // A thread joins a rebalance only in a poll, and the records of one poll take 20 s.
+    assertTrue(application.polls.get() >= polls + 3, "polls during " + offsets);
     application.backlog = Optional.empty();
-    await().atMost(TIMEOUT).until(() -> topics.committed(NAME).get(partition) == 2_000);
+    await().atMost(TIMEOUT).until(() -> topics.committed(NAME).get(partition) == 4_000);
   }
 
   /** Signals would lose state if a later Kafka version called the hook after the commit. */

@@ -202,10 +202,9 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
       settings.put(StreamsConfig.MAX_TASK_IDLE_MS_CONFIG, StreamsConfig.MAX_TASK_IDLE_MS_DISABLED);
     }
     RecordGate gate = epochs.loop().map(OwnerLoop::gate).orElseGet(schemas::gate);
-    return new KafkaStreams(
-        SignalTopology.of(plan.with(agreed), environment, counts),
-        settings,
-        new BackupClients(context.kafka(), backup, gate).afterEachPoll(environment::polled));
+    return new BackupClients(context.kafka(), backup, gate)
+        .afterEachPoll(environment::polled)
+        .newStreams(SignalTopology.of(plan.with(agreed), environment, counts), settings);
   }
 
   private long time(int partition) {

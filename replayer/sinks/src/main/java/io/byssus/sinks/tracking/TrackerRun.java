@@ -68,11 +68,9 @@ public final class TrackerRun implements StreamsLoop.Application, AutoCloseable 
     if (plan.format().publishesDueTimes()) {
       topics.create(List.of(DueTimes.spec(plan.application())));
     }
-    return new KafkaStreams(
-        TrackerStep.topology(plan, new CheckedStores(TrackerStep.STORE)),
-        settings,
-        // A stalled application is restarted, so checking each assignment covers stalls too.
-        new BackupClients(context.kafka(), backup, new RecordGate(Map.of()), missed::assigned));
+    // A stalled application is restarted, so checking each assignment covers stalls too.
+    return new BackupClients(context.kafka(), backup, new RecordGate(Map.of()), missed::assigned)
+        .newStreams(TrackerStep.topology(plan, new CheckedStores(TrackerStep.STORE)), settings);
   }
 
   @Override
