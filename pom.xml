@@ -47,6 +47,7 @@
     <module>replayer/files</module>
     <module>replayer/connect-sink</module>
     <module>replayer/node</module>
+    <module>replayer/engine</module>
     <module>replayer/sinks</module>
     <module>replayer/changes</module>
     <module>replayer/signals</module>
@@ -279,6 +280,11 @@
       <dependency>
         <groupId>io.byssus</groupId>
         <artifactId>byssus-replayer</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.byssus</groupId>
+        <artifactId>byssus-engine</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -56,6 +56,10 @@
     </dependency>
     <dependency>
       <groupId>io.byssus</groupId>
+      <artifactId>byssus-sinks</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.byssus</groupId>
       <artifactId>byssus-views</artifactId>
     </dependency>
     <dependency>

@@ -64,6 +64,11 @@
     </dependency>
     <dependency>
       <groupId>io.byssus</groupId>
+      <artifactId>byssus-sinks</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.byssus</groupId>
       <artifactId>byssus-signals</artifactId>
       <scope>runtime</scope>
     </dependency>

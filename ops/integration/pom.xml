@@ -29,7 +29,7 @@
     <module>../../control-plane/node/integration.xml</module>
     <module>../../replayer/wal/integration.xml</module>
     <module>../../replayer/tables/integration.xml</module>
-    <module>../../replayer/node/integration.xml</module>
+    <module>../../replayer/engine/integration.xml</module>
     <module>../../replayer/sinks/integration.xml</module>
     <module>../../replayer/changes/integration.xml</module>
     <module>../../server/node/integration.xml</module>

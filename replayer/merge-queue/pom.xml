@@ -42,7 +42,7 @@
     </dependency>
     <dependency>
       <groupId>io.byssus</groupId>
-      <artifactId>byssus-replayer</artifactId>
+      <artifactId>byssus-engine</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>

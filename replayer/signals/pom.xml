@@ -54,7 +54,7 @@
     </dependency>
     <dependency>
       <groupId>io.byssus</groupId>
-      <artifactId>byssus-sinks</artifactId>
+      <artifactId>byssus-engine</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>

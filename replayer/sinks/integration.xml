@@ -35,6 +35,11 @@
     </dependency>
     <dependency>
       <groupId>io.byssus</groupId>
+      <artifactId>byssus-replayer</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.byssus</groupId>
       <artifactId>byssus-embedded-kafka</artifactId>
       <scope>test</scope>
     </dependency>

@@ -13,7 +13,7 @@
 
   <artifactId>byssus-sinks</artifactId>
   <name>replayer/sinks</name>
-  <description>What carries topics into namespaces and caches</description>
+  <description>Mirrors, caches, search indexes and webhooks</description>
 
   <properties>
     <maven.compiler.compilerId>javac-with-errorprone</maven.compiler.compilerId>
@@ -50,7 +50,7 @@
     </dependency>
     <dependency>
       <groupId>io.byssus</groupId>
-      <artifactId>byssus-replayer</artifactId>
+      <artifactId>byssus-engine</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
@@ -99,6 +99,11 @@
     <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.byssus</groupId>
+      <artifactId>byssus-replayer</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -34,6 +34,9 @@ public final class Formats {
    */
   public static final int OLDEST_RUNNING = 5;
 
+  /** The first format in which the control plane stores the plans of generations. */
+  public static final int PLANS = 6;
+
   /** The first format in which capture replaces only the large columns of an oversized row. */
   public static final int LARGE_VALUES = 6;
 

@@ -170,6 +170,7 @@ final class DefinitionAccess {
       if (kind != null) {
         generation.setYaml(kind.redact(generation.getYaml()));
       }
+      generation.clearPlan();
       if (generation.hasConnection()) {
         generation.getConnectionBuilder().clearPreviousYaml();
       }

@@ -3,6 +3,9 @@ package io.byssus.sinks;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.byssus.engine.feed.PartitionBatch;
+import io.byssus.engine.feed.SinkTarget;
+import io.byssus.engine.feed.TablePartition;
 import java.util.List;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 

@@ -25,7 +25,12 @@ class SourceTreeTest {
       List.of("proto", "client-sdk", "control-plane", "replayer", "server", "dispatcher", "ops");
 
   private static final List<String> FAMILIES =
-      List.of("replayer/changes", "replayer/signals", "replayer/views", "replayer/merge-queue");
+      List.of(
+          "replayer/changes",
+          "replayer/sinks",
+          "replayer/signals",
+          "replayer/views",
+          "replayer/merge-queue");
   private static final Set<String> TOP_FILES = Set.of("pom.xml", "README.md", "LICENSE", "byssus");
   // What Maven and the launcher make.
   private static final Set<String> BUILT = Set.of("target");
@@ -142,7 +147,7 @@ class SourceTreeTest {
   @Test
   void rocksDbIsUsedOnlyByModulesWithLocalStoresAndJRaftOnlyInTheControlPlane() {
     // The stores of Kafka Streams are RocksDB's, too, and share one cache. Capture indexes keys.
-    List<String> users = List.of("server/storage", "replayer/node", "replayer/changes", CEILINGS);
+    List<String> users = List.of("server/storage", "replayer/engine", "replayer/changes", CEILINGS);
     none(SourceRules.usedOutside(users, "org.rocksdb", others()));
     none(SourceRules.usedOutside(List.of("control-plane/node"), "com.alipay.sofa.jraft", others()));
   }

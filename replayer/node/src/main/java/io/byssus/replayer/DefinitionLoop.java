@@ -2,6 +2,7 @@ package io.byssus.replayer;
 
 import io.byssus.client.ByssusClient;
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.clustermap.ControlPlaneClient;
 import io.byssus.clustermap.Lineage;
 import io.byssus.definitions.family.Ownership;
 import io.byssus.definitions.family.Plugins;
@@ -66,6 +67,7 @@ final class DefinitionLoop implements AutoCloseable {
   record Dependencies(
       ReplayerConfig config,
       Supplier<ClusterImage> map,
+      ControlPlaneClient controlPlane,
       DefinitionReader definitions,
       ClientHost client,
       LocalPlacement placement,
@@ -232,6 +234,7 @@ final class DefinitionLoop implements AutoCloseable {
         () -> parts.map().get().format(),
         parts.config().kafka(),
         client,
+        parts.controlPlane(),
         connector ->
             status(
                 parts.connect().state(new ConnectorName(generation.connectorOwner(), connector))),

@@ -3,6 +3,7 @@ package io.byssus.replayer;
 import io.byssus.clustermap.Backoff;
 import io.byssus.clustermap.Lineage;
 import io.byssus.definitions.family.GenerationRun;
+import io.byssus.definitions.family.LocalState;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.proto.definitions.v1.PartStatus.Reason;
 import io.byssus.proto.internal.v1.GenerationReport;
@@ -315,7 +316,7 @@ final class HostedGeneration {
 
   private void deleteLocalState() throws IOException {
     ReadGeneration now = read();
-    LocalState.delete(now.generation(), context(now));
+    LocalState.delete(context(now), now.generation()::isNamedIn);
     synchronized (this) {
       mayHaveState = hosting != Hosting.NONE;
     }

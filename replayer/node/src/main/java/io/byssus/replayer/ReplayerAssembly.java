@@ -4,6 +4,7 @@ import io.byssus.clustermap.ClusterMapWatcher;
 import io.byssus.clustermap.ControlPlaneClient;
 import io.byssus.clustermap.Lineage;
 import io.byssus.definitions.family.Family;
+import io.byssus.definitions.family.LocalState;
 import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.replayer.connect.ConnectHost;
 import io.byssus.replayer.connect.WorkerCallService;
@@ -71,6 +72,7 @@ final class ReplayerAssembly implements NodeRuntime.Assembly {
             new DefinitionLoop.Dependencies(
                 config,
                 map::current,
+                controlPlane,
                 new DefinitionReader(controlPlane, families),
                 client,
                 placement,

@@ -6,14 +6,14 @@ import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.definitions.family.TrialTask;
+import io.byssus.engine.streams.ExtraThreads;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.definitions.v1.TryDefinitionResponse;
 import io.byssus.proto.signals.v1.SignalServiceGrpc;
-import io.byssus.replayer.streams.ExtraThreads;
 import io.byssus.signals.forget.ForgetRequestWriter;
 import io.byssus.signals.forget.ForgottenUsers;
+import io.byssus.signals.run.SignalResources;
 import io.byssus.signals.run.SignalRun;
-import io.byssus.signals.run.SignalStages;
 import io.byssus.signals.service.EventTopics;
 import io.byssus.signals.service.SignalService;
 import io.byssus.signals.spec.AggregateSpec;
@@ -108,11 +108,11 @@ public final class SignalsFamily implements TableFamily {
 
   @Override
   public GenerationFlow flow(TableGeneration generation, FlowContext context) {
-    return new SignalStages(context).flow(generation);
+    return SignalResources.flow(generation, context);
   }
 
   @Override
   public void remove(RunnableGeneration generation, ReplayerContext context) {
-    SignalRun.remove(generation, context);
+    SignalResources.remove(generation, context);
   }
 }

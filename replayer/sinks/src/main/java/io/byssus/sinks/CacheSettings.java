@@ -30,7 +30,7 @@ public final class CacheSettings {
     }
   }
 
-  /** Reads {@code fillTime}; see {@link CacheInvalidation}. */
+  /** Reads {@code fillTime}; see {@code CacheInvalidation}. */
   public static Duration fillTime(Section r) {
     return r.duration("fillTime", Duration.ofMillis(1), MAX_FILL_TIME)
         .about(

@@ -1,5 +1,9 @@
 package io.byssus.sinks;
 
+import io.byssus.engine.feed.PartitionBatch;
+import io.byssus.engine.feed.RowChange;
+import io.byssus.engine.feed.RowChanges;
+import io.byssus.engine.feed.Sweep;
 import io.byssus.tables.RowKey;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -2,6 +2,7 @@ package io.byssus.sinks;
 
 import com.google.common.base.Ticker;
 import com.google.common.cache.CacheBuilder;
+import io.byssus.engine.feed.RowChange;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableName;
 import java.time.Duration;

@@ -3,6 +3,9 @@ package io.byssus.sinks;
 import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.client.definitions.GenerationState;
 import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.engine.feed.CacheInvalidation;
+import io.byssus.engine.feed.SinkTarget;
+import io.byssus.engine.feed.TablePartition;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.kafka.Topics;
 import java.time.Duration;
@@ -56,11 +59,6 @@ final class ResultRepairLoop implements AutoCloseable {
             .backoff(INTERVAL, INTERVAL.multipliedBy(6))
             .onFailure(failure -> problem = String.valueOf(failure.getMessage()))
             .build(this::run);
-  }
-
-  /** The consumer groups in whose offsets a generation's repairs are recorded. */
-  static List<String> groups(SinkNames names) {
-    return List.of(switches(names), SinkLetters.replays(names.deadLetters()));
   }
 
   private static String switches(SinkNames names) {

@@ -3,15 +3,19 @@ package io.byssus.sinks;
 import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.engine.OffsetBackup;
+import io.byssus.engine.feed.SinkTarget;
 import io.byssus.proto.internal.v1.GenerationReport;
-import io.byssus.replayer.OffsetBackup;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableName;
 import io.byssus.tables.flow.FlowContext;
 import io.byssus.tables.flow.GenerationFlow;
+import io.byssus.tables.plan.GenerationPlan;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /** A target to which {@link SinkRun} writes the rows of the sink's tables. */
@@ -93,13 +97,13 @@ public interface RowTargetSpec extends TargetSpec {
   }
 
   @Override
-  default String deadLetterTopic(SinkNames names, KafkaClients kafka) {
+  default String deadLetterTopic(SinkNames names, Supplier<Optional<GenerationPlan>> plan) {
     return names.deadLetters();
   }
 
   @Override
-  default long replayDeadLetters(SinkSpec sink, SinkNames names, KafkaClients kafka)
+  default long replayDeadLetters(SinkSpec sink, SinkNames names, String topic, KafkaClients kafka)
       throws InterruptedException {
-    return new SinkLetters(kafka).replayRows(names.deadLetters(), sink.from());
+    return new SinkLetters(kafka).replayRows(topic, sink.from());
   }
 }

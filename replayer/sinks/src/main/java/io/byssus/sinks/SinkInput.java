@@ -1,9 +1,9 @@
 package io.byssus.sinks;
 
 import io.byssus.definitions.DefinitionName;
+import io.byssus.engine.tracking.ExpiringCopy;
+import io.byssus.engine.tracking.TrackerPlan;
 import io.byssus.runtime.kafka.Topics;
-import io.byssus.sinks.tracking.ExpiringCopy;
-import io.byssus.sinks.tracking.TrackerPlan;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.ColumnUse;
 import io.byssus.tables.DerivedTable;

@@ -1,11 +1,10 @@
 package io.byssus.sinks;
 
 import io.byssus.definitions.DefinitionName;
-import io.byssus.model.ByssusException;
-import io.byssus.model.ErrorCode;
+import io.byssus.engine.letters.DeadLetterReader;
+import io.byssus.engine.letters.DeadLetterReader.Reached;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
-import io.byssus.sinks.DeadLetterReader.Reached;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.DocumentNotifications;
 import io.byssus.tables.RowKey;
@@ -49,9 +48,6 @@ import org.apache.kafka.common.TopicPartition;
 public final class SinkLetters {
   /** How many are replayed with one call. */
   static final int MAX_REPLAYED = 100_000;
-
-  /** The header that names the table's topic, if the letter's record is from another topic. */
-  public static final String TABLE_TOPIC = "table-topic";
 
   private static final String CLIENT_ID = "byssus-dead-letters";
   private static final Duration LIMIT = Duration.ofSeconds(8);
@@ -158,7 +154,7 @@ public final class SinkLetters {
           admin.alterConsumerGroupOffsets(replays(topic), offset).all(),
           "request a replay of topic " + topic);
     } catch (KafkaException e) {
-      throw unavailable(e);
+      throw DeadLetterReader.unavailable(e);
     }
   }
 
@@ -205,7 +201,7 @@ public final class SinkLetters {
           .toList()
           .forEach(sent -> Topics.get(sent, "queue documents for recomputation"));
     } catch (KafkaException e) {
-      throw unavailable(e);
+      throw DeadLetterReader.unavailable(e);
     }
   }
 
@@ -232,16 +228,8 @@ public final class SinkLetters {
     try (Admin admin = kafka.admin(CLIENT_ID)) {
       Topics.get(admin.deleteRecords(letters).all(), "delete records of topic " + topic);
     } catch (KafkaException e) {
-      throw unavailable(e);
+      throw DeadLetterReader.unavailable(e);
     }
-  }
-
-  /** The error for a failed access to dead letters. */
-  public static ByssusException unavailable(Throwable cause) {
-    return new ByssusException(
-        ErrorCode.LOG_UNAVAILABLE,
-        "failed to read or replay the dead letters: " + cause.getMessage(),
-        cause);
   }
 
   /** Returns a header without which a letter cannot be replayed. */

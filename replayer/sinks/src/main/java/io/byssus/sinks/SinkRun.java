@@ -8,21 +8,24 @@ import io.byssus.definitions.family.NextWork;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.definitions.family.WorkTopics;
+import io.byssus.engine.GenerationRemoval;
+import io.byssus.engine.OffsetBackup;
+import io.byssus.engine.feed.ResultSink;
+import io.byssus.engine.feed.SinkTarget;
+import io.byssus.engine.feed.SinkTopics;
+import io.byssus.engine.letters.DeadLetterTopic;
+import io.byssus.engine.tracking.TrackerRun;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.definitions.v1.PartStatus.Reason;
 import io.byssus.proto.definitions.v1.PartStatus.Role;
 import io.byssus.proto.internal.v1.GenerationReport;
-import io.byssus.replayer.OffsetBackup;
-import io.byssus.replayer.streams.StreamsRemoval;
 import io.byssus.runtime.kafka.Topics;
-import io.byssus.sinks.tracking.TrackerRun;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableKind.Trait;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TablePatterns;
 import java.time.Clock;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -62,7 +65,7 @@ final class SinkRun implements GenerationRun {
             spec,
             names,
             generation.inputs().get(spec.from()),
-            (from, number) -> TableGeneration.fetch(context.client().definitions(), from, number));
+            (from, number) -> TableGeneration.fetch(context.controlPlane(), from, number));
     backup = new OffsetBackup(context.kafka(), context.clusterName(), names.group());
     var deadLetters =
         new DeadLetterTopic(
@@ -123,19 +126,12 @@ final class SinkRun implements GenerationRun {
   /** Removes a generation's topics, groups and namespaces. May be repeated, also concurrently. */
   static void remove(RunnableGeneration generation, ReplayerContext context) {
     SinkNames names = SinkNames.of(generation, context);
-    SinkSpec spec = (SinkSpec) generation.spec();
     List<String> namespaces =
         context.client().admin().listNamespaces().stream()
             .map(namespace -> namespace.settings().name())
             .filter(name -> name.startsWith(names.namespacePrefix()))
             .toList();
-    List<String> groups = new ArrayList<>(List.of(names.group()));
-    if (spec.derived().isPresent()) {
-      // The input may be gone, so it cannot be asked whether its rows expire.
-      TrackerRun.remove(names.expiry(), context);
-      groups.addAll(ResultRepairLoop.groups(names));
-    }
-    StreamsRemoval.remove(context, names.group(), groups, namespaces);
+    GenerationRemoval.remove(context, names.group(), namespaces);
   }
 
   @Override

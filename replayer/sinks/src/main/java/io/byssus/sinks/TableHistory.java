@@ -1,5 +1,7 @@
 package io.byssus.sinks;
 
+import io.byssus.engine.feed.SinkTarget;
+import io.byssus.engine.feed.TablePartition;
 import java.util.List;
 
 /** The topics that a sink's generation reads, for writing their rows again. Its calls block. */

@@ -5,6 +5,7 @@ import io.byssus.definitions.Needs;
 import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.engine.verify.TargetCopy;
 import io.byssus.proto.definitions.v1.Endpoint;
 import io.byssus.runtime.config.Section;
 import io.byssus.runtime.kafka.KafkaClients;
@@ -12,9 +13,11 @@ import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableName;
 import io.byssus.tables.flow.FlowContext;
 import io.byssus.tables.flow.GenerationFlow;
+import io.byssus.tables.plan.GenerationPlan;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * The settings and the behaviour of a sink's target. No method has a default, so that each target
@@ -23,6 +26,19 @@ import java.util.function.Predicate;
  * <p>An implementation is a record: two equal specs build the same generation.
  */
 public interface TargetSpec {
+  /** Opens the copies in one target. */
+  @FunctionalInterface
+  interface CopyOpener {
+    /**
+     * Opens the copy of a table.
+     *
+     * @param source the generation of the sink's input
+     * @param keyNames the current names of the table's primary key columns
+     */
+    TargetCopy open(
+        SinkGeneration sink, int source, TableName table, Supplier<List<String>> keyNames);
+  }
+
   /** Reports the problems that depend on the sink's name or on its other settings. */
   void check(String name, SinkSpec sink, Section spec);
 
@@ -64,7 +80,7 @@ public interface TargetSpec {
   GenerationFlow flow(TableGeneration sink, Predicate<TableName> tables, FlowContext context);
 
   /** Opens the target's copies of tables for a verification; empty if it keeps no copies. */
-  Optional<TargetCopy.Opener> copies();
+  Optional<CopyOpener> copies();
 
   /** See {@link Family#canSleep}. False for a target that must be watched while nothing changes. */
   boolean canSleep();
@@ -75,19 +91,15 @@ public interface TargetSpec {
   /** See {@link Family#remove}. */
   void remove(RunnableGeneration generation, ReplayerContext context);
 
-  /**
-   * The topic with a generation's dead letters. Runs in dispatchers, and may block.
-   *
-   * @throws io.byssus.model.ByssusException LOG_UNAVAILABLE
-   */
-  String deadLetterTopic(SinkNames names, KafkaClients kafka);
+  /** The topic with a generation's dead letters. Runs in dispatchers; {@code plan} blocks. */
+  String deadLetterTopic(SinkNames names, Supplier<Optional<GenerationPlan>> plan);
 
   /**
-   * Replays a generation's dead letters by one of the routes of {@link SinkLetters}. Runs in
+   * Replays the dead letters in {@code topic} by one of the routes of {@link SinkLetters}. Runs in
    * dispatchers, and blocks.
    *
    * @return the number of letters
    */
-  long replayDeadLetters(SinkSpec sink, SinkNames names, KafkaClients kafka)
+  long replayDeadLetters(SinkSpec sink, SinkNames names, String topic, KafkaClients kafka)
       throws InterruptedException;
 }

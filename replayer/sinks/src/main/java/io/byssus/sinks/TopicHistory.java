@@ -1,5 +1,13 @@
 package io.byssus.sinks;
 
+import io.byssus.engine.feed.BatchCarrier;
+import io.byssus.engine.feed.LateWriteGuard;
+import io.byssus.engine.feed.Lease;
+import io.byssus.engine.feed.PartitionBatch;
+import io.byssus.engine.feed.RowChange;
+import io.byssus.engine.feed.SinkTarget;
+import io.byssus.engine.feed.TablePartition;
+import io.byssus.engine.letters.DeadLetters;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.TopicReader;
 import io.byssus.runtime.kafka.Topics;
@@ -28,7 +36,7 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * Reads a sink's topics backwards, in windows of offsets. Connects to Kafka for each call.
  *
- * @param assigned the partitions that this process's {@link SinkLoop} reads
+ * @param assigned the partitions that this process's {@code SinkLoop} reads
  * @param rejections shared by all writes of the sink
  * @param probes runs the probes of {@link OutageGuard}
  */

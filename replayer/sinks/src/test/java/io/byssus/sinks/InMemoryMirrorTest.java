@@ -1,5 +1,6 @@
 package io.byssus.sinks;
 
+import io.byssus.engine.feed.SinkTarget;
 import java.util.Map;
 
 class InMemoryMirrorTest implements SinkTargetContract {

@@ -5,6 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.common.collect.Maps;
 import com.google.common.util.concurrent.MoreExecutors;
+import io.byssus.engine.feed.BatchCarrier;
+import io.byssus.engine.feed.LateWriteGuard;
+import io.byssus.engine.feed.Lease;
+import io.byssus.engine.feed.PartitionBatch;
+import io.byssus.engine.feed.RefusedRow;
+import io.byssus.engine.feed.RowChange;
+import io.byssus.engine.feed.RowChanges;
+import io.byssus.engine.feed.SinkTarget;
+import io.byssus.engine.feed.Sweep;
+import io.byssus.engine.feed.TablePartition;
 import io.byssus.testkit.RandomRuns;
 import io.byssus.testkit.Seed;
 import java.time.Duration;

@@ -2,6 +2,9 @@ package io.byssus.sinks;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.byssus.engine.feed.PartitionBatch;
+import io.byssus.engine.feed.RowChange;
+import io.byssus.engine.feed.TablePartition;
 import io.byssus.tables.ControlRecords;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableName;

@@ -6,6 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.base.Ticker;
+import io.byssus.engine.feed.BatchCarrier;
+import io.byssus.engine.feed.PartitionBatch;
+import io.byssus.engine.feed.RefusedRow;
+import io.byssus.engine.feed.RowChange;
+import io.byssus.engine.feed.RowChanges;
+import io.byssus.engine.feed.SinkTarget;
+import io.byssus.engine.feed.Sweep;
+import io.byssus.engine.feed.TablePartition;
+import io.byssus.engine.letters.DeadLetters;
 import io.byssus.sinks.OutageGuard.Witness;
 import io.byssus.tables.TableRecord;
 import io.byssus.testkit.RandomRuns;

@@ -1,5 +1,10 @@
 package io.byssus.sinks;
 
+import io.byssus.engine.feed.BatchCarrier;
+import io.byssus.engine.feed.PartitionBatch;
+import io.byssus.engine.feed.SinkTarget;
+import io.byssus.engine.feed.TablePartition;
+import io.byssus.engine.letters.DeadLetters;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.consumer.ConsumerRecord;

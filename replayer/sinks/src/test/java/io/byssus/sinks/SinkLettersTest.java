@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.byssus.definitions.DefinitionName;
+import io.byssus.engine.letters.DeadLetterReader;
 import io.byssus.kafka.EmbeddedKafka;
 import io.byssus.proto.changes.v1.DeadLetter;
 import io.byssus.proto.changes.v1.ListDeadLettersResponse;
@@ -12,8 +13,8 @@ import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.DocumentNotifications;
 import io.byssus.tables.SnapshotRequest;
+import io.byssus.tables.TableInput;
 import io.byssus.tables.TableName;
-import io.byssus.tables.ViewNames;
 import io.byssus.wal.DeadLetterAppender;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -118,13 +119,14 @@ class SinkLettersTest {
   @Test
   void documentsOfAViewAreNotifiedAnew(TestInfo test) throws Exception {
     String topic = topic(test);
-    ViewNames view = new ViewNames("test", "pages", 5);
-    create(view.notifications());
-    bury(topic, view.topics().topic(view.documents()), 0, "{\"id\":\"1\"}");
+    var view = TableInput.derived(new DefinitionName(TableInput.VIEW, "pages"));
+    ChangeTopics viewTopics = TableInput.topics("test", view.from(), 5);
+    create(DocumentNotifications.topic(viewTopics));
+    bury(topic, viewTopics.topic(view.table()), 0, "{\"id\":\"1\"}");
     assertEquals(1, letters.replayRows(topic, new DefinitionName("View", "pages")));
     List<String> notified = new ArrayList<>();
     read(
-        view.notifications(),
+        DocumentNotifications.topic(viewTopics),
         record -> {
           assertArrayEquals(DocumentNotifications.forced(), record.value());
           notified.add(new String(record.key(), StandardCharsets.UTF_8));

@@ -5,8 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.clustermap.health.SkippedChanges;
+import io.byssus.engine.OffsetBackup;
+import io.byssus.engine.feed.BatchCarrier;
+import io.byssus.engine.feed.SinkLoop;
+import io.byssus.engine.feed.SinkReport;
+import io.byssus.engine.feed.SinkTopics;
+import io.byssus.engine.letters.DeadLetters;
 import io.byssus.kafka.EmbeddedKafka;
-import io.byssus.replayer.OffsetBackup;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeTopics;
@@ -17,7 +22,6 @@ import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -36,7 +40,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -81,10 +84,8 @@ class SinkLoopTest {
   }
 
   @BeforeEach
-  void name(TestInfo test) {
-    String source =
-        test.getTestMethod().orElseThrow().getName().toLowerCase(Locale.ROOT)
-            + TESTS.incrementAndGet();
+  void name() {
+    String source = "source" + TESTS.incrementAndGet();
     topics = ChangeTopics.of("test", source, 1);
     names = new SinkNames("test", source, 2);
   }
@@ -218,7 +219,7 @@ class SinkLoopTest {
           .committed(names.group())
           .forEach((partition, next) -> expired.put(partition, RecordsToDelete.beforeOffset(next)));
       admin.admin().deleteRecords(expired).all().get();
-      admin.deleteGroups(List.of(names.group()));
+      admin.deleteGroups(names.group()::equals);
 
       assertEquals(Set.of(ORDERS), catchUp(admin).complete());
     }
@@ -231,7 +232,7 @@ class SinkLoopTest {
       carryHistory(orders);
       deleteBackup(admin);
       catchUp(admin);
-      admin.deleteGroups(List.of(names.group()));
+      admin.deleteGroups(names.group()::equals);
       orders.put(20);
 
       catchUp(admin);
@@ -251,7 +252,7 @@ class SinkLoopTest {
       if (!backedUp) {
         deleteBackup(admin);
       }
-      admin.deleteGroups(List.of(names.group()));
+      admin.deleteGroups(names.group()::equals);
       orders.enableCompaction();
       orders.delete(1);
       long[] begin = orders.ends();
@@ -288,7 +289,7 @@ class SinkLoopTest {
       clock = InstantSource.offset(clock, Duration.ofDays(15));
       assertEquals("0 requests, 0 warnings", outcome.apply(catchUp(admin)), "an idle table");
 
-      admin.deleteGroups(List.of(names.group()));
+      admin.deleteGroups(names.group()::equals);
       orders.delete(1);
       orders.delete(2);
       assertEquals(

@@ -3,6 +3,11 @@ package io.byssus.sinks;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
+import io.byssus.engine.feed.RowChange;
+import io.byssus.engine.feed.RowChanges;
+import io.byssus.engine.feed.SinkTarget;
+import io.byssus.engine.feed.Sweep;
+import io.byssus.engine.feed.TablePartition;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TableRecord;

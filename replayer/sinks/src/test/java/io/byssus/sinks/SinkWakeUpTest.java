@@ -5,8 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.engine.OffsetBackup;
+import io.byssus.engine.feed.BatchCarrier;
+import io.byssus.engine.feed.SinkLoop;
+import io.byssus.engine.feed.SinkTopics;
+import io.byssus.engine.letters.DeadLetters;
 import io.byssus.kafka.EmbeddedKafka;
-import io.byssus.replayer.OffsetBackup;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.TableName;

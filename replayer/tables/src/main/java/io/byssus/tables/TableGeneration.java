@@ -1,87 +1,95 @@
 package io.byssus.tables;
 
-import static io.byssus.proto.definitions.v1.GenerationState.BUILDING;
-
-import io.byssus.client.DefinitionsClient;
-import io.byssus.client.definitions.GenerationDescription;
-import io.byssus.client.definitions.GenerationState;
+import io.byssus.clustermap.ControlPlaneClient;
 import io.byssus.definitions.DefinitionName;
+import io.byssus.definitions.family.StoredGenerations;
 import io.byssus.definitions.yaml.DefinitionKinds;
 import io.byssus.definitions.yaml.Definitions;
+import io.byssus.model.ByssusException;
+import io.byssus.model.ErrorCode;
 import io.byssus.proto.definitions.v1.Generation;
-import java.util.HashMap;
+import io.byssus.proto.definitions.v1.GenerationInput;
+import io.byssus.proto.definitions.v1.GenerationState;
+import io.byssus.proto.internal.v1.ListStoredDefinitionsRequest;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
- * A generation whose table is read.
- *
- * @param yaml the text of its definition
- * @param inputs the generations that it reads from
- * @param building whether its first load is still incomplete
- * @param types see {@link GenerationDescription#types}
+ * A generation as the control plane stores it. The static lookups block, and fail with a {@link
+ * ByssusException}.
  */
-public record TableGeneration(
-    DefinitionName definition,
-    int number,
-    String yaml,
-    Map<DefinitionName, Integer> inputs,
-    boolean building,
-    Optional<GenerationDescription.Types> types) {
-  public TableGeneration {
-    inputs = Map.copyOf(inputs);
+public record TableGeneration(DefinitionName definition, Generation stored) {
+  /** The generations of a definition, newest first; empty if it does not exist. */
+  public static List<TableGeneration> all(ControlPlaneClient controlPlane, DefinitionName name) {
+    var request =
+        ListStoredDefinitionsRequest.newBuilder().setKind(name.kind()).setName(name.name());
+    return StoredGenerations.page(controlPlane, request.build()).getDefinitionsList().stream()
+        .flatMap(definition -> definition.getGenerationsList().stream())
+        .map(generation -> new TableGeneration(name, generation))
+        .toList();
   }
 
-  /**
-   * Fetches a generation from the control plane.
-   *
-   * @throws IllegalStateException if it was removed
-   */
+  /** Looks up a generation; empty if it was removed. */
+  public static Optional<TableGeneration> find(
+      ControlPlaneClient controlPlane, DefinitionName name, int number) {
+    return all(controlPlane, name).stream().filter(one -> one.number() == number).findFirst();
+  }
+
+  /** Like {@link #find}, but fails with DEFINITION_NOT_FOUND. */
   public static TableGeneration fetch(
-      DefinitionsClient definitions, DefinitionName name, int number) {
-    return definitions.get(name.kind(), name.name()).generations().stream()
-        .filter(generation -> generation.number() == number)
-        .findFirst()
-        .map(generation -> of(name, generation))
+      ControlPlaneClient controlPlane, DefinitionName name, int number) {
+    return find(controlPlane, name, number)
         .orElseThrow(
             () ->
-                new IllegalStateException("generation " + number + " of " + name + " was removed"));
+                new ByssusException(
+                    ErrorCode.DEFINITION_NOT_FOUND,
+                    "generation %d of %s was removed; try again".formatted(number, name)));
   }
 
-  /** Converts the SDK's description of a generation. */
-  public static TableGeneration of(DefinitionName name, GenerationDescription generation) {
-    Map<DefinitionName, Integer> inputs = new HashMap<>();
-    generation
-        .inputs()
-        .forEach(one -> inputs.put(new DefinitionName(one.kind(), one.name()), one.generation()));
-    return new TableGeneration(
-        name,
-        generation.number(),
-        generation.yaml(),
-        inputs,
-        generation.state() == GenerationState.BUILDING,
-        generation.types());
+  /** The generation that serves a definition's reads. */
+  public static Optional<TableGeneration> serving(
+      ControlPlaneClient controlPlane, DefinitionName name) {
+    return all(controlPlane, name).stream()
+        .filter(one -> one.state() == GenerationState.SERVING)
+        .findFirst();
   }
 
-  /** Converts a stored generation. */
-  public static TableGeneration of(DefinitionName name, Generation generation) {
-    Map<DefinitionName, Integer> inputs = new HashMap<>();
-    for (var input : generation.getInputsList()) {
-      inputs.put(new DefinitionName(input.getKind(), input.getName()), input.getGeneration());
-    }
-    return new TableGeneration(
-        name,
-        generation.getNumber(),
-        generation.getYaml(),
-        inputs,
-        generation.getState() == BUILDING,
-        Optional.of(generation.getTypes())
-            .filter(any -> generation.hasTypes())
-            .map(types -> new GenerationDescription.Types(types.getResults(), types.getInputs())));
+  public int number() {
+    return stored.getNumber();
+  }
+
+  public GenerationState state() {
+    return stored.getState();
+  }
+
+  /** Whether its first load is still incomplete. */
+  public boolean building() {
+    return state() == GenerationState.BUILDING;
+  }
+
+  /** Whether it never runs again, after a restore or a log recovery. */
+  public boolean frozen() {
+    return stored.getFrozen();
+  }
+
+  /** The text of its definition. */
+  public String yaml() {
+    return stored.getYaml();
+  }
+
+  /** The generations that it reads from. */
+  public Map<DefinitionName, Integer> inputs() {
+    return stored.getInputsList().stream()
+        .collect(
+            Collectors.toMap(
+                input -> new DefinitionName(input.getKind(), input.getName()),
+                GenerationInput::getGeneration));
   }
 
   /** Parses the definition's spec, which is a {@link DerivedTable} unless it is a change source. */
   public Object spec() {
-    return Definitions.readStored(yaml, DefinitionKinds.byName().get(definition.kind()));
+    return Definitions.readStored(yaml(), DefinitionKinds.byName().get(definition.kind()));
   }
 }

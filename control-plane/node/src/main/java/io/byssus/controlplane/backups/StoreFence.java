@@ -96,10 +96,10 @@ final class StoreFence implements StoreGuard {
     }
     return Optional.of(
         ("the cluster is fenced, because another cluster has claimed %s. Either one of them was"
-                + " started from a copy of the other's data, or the other has taken over. This one has"
-                + " stopped all its definitions, takes no backups, deletes nothing in the store and"
-                + " does not trim the log; stop it, or stop the other cluster for good and run 'byssus"
-                + " admin take-over'")
+             + " started from a copy of the other's data, or the other has taken over. This one has"
+             + " stopped all its definitions, takes no backups, deletes nothing in the store and"
+             + " does not trim the log; stop it, or stop the other cluster for good and run 'byssus"
+             + " admin take-over'")
             .formatted(claims(state).folderUrl()));
   }
 

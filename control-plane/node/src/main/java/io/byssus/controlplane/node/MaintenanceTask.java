@@ -15,28 +15,23 @@ import io.byssus.controlplane.replayers.ReplayerWork;
 import io.byssus.controlplane.shards.ShardPlacement;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.NamespaceDropPlanner;
+import io.byssus.controlplane.state.PlanRules;
 import io.byssus.controlplane.state.ReplacePlanner;
 import io.byssus.controlplane.state.ReplacedBackups;
 import io.byssus.controlplane.state.ReplacedDispatchers;
-import io.byssus.controlplane.state.TypeRules;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
-import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.internal.v1.AdvanceDropCommand;
 import io.byssus.proto.internal.v1.AssignShardsCommand;
 import io.byssus.proto.internal.v1.ChangeNodeCommand;
 import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.proto.internal.v1.DeregisterNodeCommand;
-import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.proto.internal.v1.Node;
 import io.byssus.proto.internal.v1.PlannedShard;
 import io.byssus.proto.internal.v1.ReplaceCommand;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -77,28 +72,13 @@ final class MaintenanceTask implements LeaderTask {
     return true;
   }
 
-  /** A generation that is reported as built, or awaits its types, needs no periodic step. */
+  /** A generation that is reported as built, or awaits its plan, needs no periodic step. */
   @Override
   public void heartbeat(Heartbeat beat) {
-    Set<Integer> built = numbers(beat, GenerationReport::getReady);
-    Set<Integer> typed = numbers(beat, GenerationReport::hasTypes);
-    if (!(built.isEmpty() && typed.isEmpty())
-        && beat.state().definitions().all().stream()
-            .flatMap(definition -> definition.getGenerationsList().stream())
-            .filter(generation -> generation.getState() == GenerationState.BUILDING)
-            .anyMatch(
-                generation ->
-                    (TypeRules.awaitsTypes(generation) && typed.contains(generation.getNumber()))
-                        || built.contains(generation.getNumber()))) {
+    if (beat.request().getGenerationsList().stream()
+        .anyMatch(report -> PlanRules.isUrgent(beat.state(), report))) {
       term.wakeUp(LOOP);
     }
-  }
-
-  private static Set<Integer> numbers(Heartbeat beat, Predicate<GenerationReport> selected) {
-    return beat.request().getGenerationsList().stream()
-        .filter(selected)
-        .map(GenerationReport::getGeneration)
-        .collect(Collectors.toSet());
   }
 
   /**

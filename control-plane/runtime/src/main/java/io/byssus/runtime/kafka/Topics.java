@@ -347,10 +347,11 @@ public final class Topics implements AutoCloseable {
                 getUnless(UnknownTopicOrPartitionException.class, done, "delete topic " + topic));
   }
 
-  /** Deletes those of the consumer groups that exist. Fails if one has members. */
-  public void deleteGroups(Collection<String> groups) {
+  /** Deletes every consumer group whose name matches. Fails if one has members. */
+  public void deleteGroups(Predicate<String> matches) {
+    var groups = get(admin.listGroups().all(), "list the groups");
     admin
-        .deleteConsumerGroups(groups)
+        .deleteConsumerGroups(groups.stream().map(one -> one.groupId()).filter(matches).toList())
         .deletedGroups()
         .forEach(
             (group, done) ->

@@ -105,7 +105,8 @@ public final class ControlPlaneStateMachine {
       case SETTLE_CONNECTION -> ConnectionRules.settle(state, command.getSettleConnection(), now);
       case SET_DEFINITION_PAUSE ->
           DefinitionRules.setPause(state, command.getSetDefinitionPause(), now);
-      case STORE_TYPES -> TypeRules.store(state, command.getStoreTypes());
+      case STORE_TYPES -> PlanRules.store(state, command.getStoreTypes());
+      case STORE_PLAN -> PlanRules.store(state, command.getStorePlan());
       case FORGET_GENERATION -> DefinitionRules.forget(state, command.getForgetGeneration());
       case START_OPERATION -> OperationRules.start(state, command.getStartOperation(), now);
       case ASSIGN_OPERATION -> OperationRules.assign(state, command.getAssignOperation());

@@ -368,7 +368,7 @@ final class DefinitionRules {
       draft.changeAdded(added -> added.setCreatorClusterId(state.image().clusterId()));
     }
     if (state.format() >= ReleasedFormats.TYPES) {
-      draft.changeAdded(added -> added.setTypes(GenerationTypes.getDefaultInstance()));
+      draft.changeAdded(added -> added.setTypes(GenerationTypes.getDefaultInstance()).clearPlan());
     }
     List<StoredDefinition> changed = draft.changes();
     return new Changes(ServedNames.changes(state, changed), changed, List.of());

@@ -62,7 +62,7 @@ public final class GenerationPlanner {
             .filter(settle -> ConnectionRules.hasEffect(state, settle))
             .map(settle -> settle.toBuilder().setKeepMs(keep.toMillis()))
             .map(settle -> ControlCommand.newBuilder().setSettleConnection(settle).build())
-            .or(() -> TypeRules.due(generation, reports))
+            .or(() -> PlanRules.due(generation, reports))
             .or(() -> next(state, DefinitionKey.of(definition), generation, nowMs, reports))
             .ifPresent(plan::add);
       }

@@ -2,17 +2,17 @@ package io.byssus.simulation.graph;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.byssus.engine.feed.SinkTarget;
+import io.byssus.engine.feed.TablePartition;
+import io.byssus.engine.tracking.ExpiringCopy;
+import io.byssus.engine.tracking.TrackerPlan;
+import io.byssus.engine.tracking.TrackerStep;
 import io.byssus.simulation.graph.MemoryTopic.Cursor;
 import io.byssus.sinks.SinkSeat;
-import io.byssus.sinks.SinkTarget;
-import io.byssus.sinks.TablePartition;
-import io.byssus.sinks.tracking.ExpiringCopy;
-import io.byssus.sinks.tracking.TrackerPlan;
-import io.byssus.sinks.tracking.TrackerStep;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.TableName;
-import io.byssus.tables.ViewNames;
 import io.byssus.views.run.ViewSeat;
+import io.byssus.views.spec.ViewNames;
 import io.byssus.views.spec.ViewSource;
 import io.byssus.views.spec.ViewSpec;
 import java.util.ArrayList;

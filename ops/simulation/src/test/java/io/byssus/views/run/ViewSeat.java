@@ -3,10 +3,11 @@ package io.byssus.views.run;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.byssus.definitions.DefinitionName;
-import io.byssus.sinks.SinkTarget;
+import io.byssus.engine.feed.SinkTarget;
+import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.tables.RowKey;
-import io.byssus.tables.ViewNames;
 import io.byssus.tables.origin.Table;
+import io.byssus.tables.plan.GenerationPlan;
 import io.byssus.tables.types.TableType;
 import io.byssus.views.pipeline.Affected;
 import io.byssus.views.pipeline.DocumentBuilder;
@@ -18,6 +19,7 @@ import io.byssus.views.pipeline.RowIndexer;
 import io.byssus.views.pipeline.RowWeigher;
 import io.byssus.views.pipeline.ViewLayout;
 import io.byssus.views.pipeline.ViewPlan;
+import io.byssus.views.spec.ViewNames;
 import io.byssus.views.spec.ViewSource;
 import io.byssus.views.spec.ViewSpec;
 import io.byssus.views.spec.ViewTable;
@@ -64,7 +66,16 @@ public final class ViewSeat {
     spec.tables().forEach(one -> tables.put(one, one.isDerived() ? ResultRows.TABLE : captured));
     var catalog = new ViewCatalog(spec, tables);
     ViewLayout layout = catalog.layout(yaml, results.map(catalog::types).orElse(Map.of()));
-    var plan = new ViewPlan(spec, ViewLayout.fromJson(layout.toJson()));
+    var plan =
+        new ViewPlan(
+            spec,
+            ViewLayout.of(
+                GenerationPlan.stored(
+                        Generation.newBuilder()
+                            .setPlan(layout.toPlan(Optional.empty()).toProposal().getPlan())
+                            .build())
+                    .orElseThrow(),
+                spec));
     inputs = new ViewInputs(names, spec, plan, sources);
     template = new DocumentTemplate(spec, Optional.empty(), layout);
     builder = new DocumentBuilder(plan, store, template);

@@ -1,5 +1,8 @@
 package io.byssus.systemtests.compat;
 
+import com.google.common.collect.Sets;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.Consistency;
 import io.byssus.client.ReadOptions;
@@ -101,5 +104,17 @@ final class ClusterSnapshot {
       }
     }
     return lines;
+  }
+
+  static void assertSameLines(String what, Set<String> before, Set<String> after) {
+    assertFalse(before.isEmpty(), "the release has no " + what);
+    assertTrue(
+        before.equals(after),
+        () ->
+            "%s differ%nonly before the upgrade:%n%s%nonly after the upgrade:%n%s%n"
+                .formatted(
+                    what,
+                    String.join("\n", Sets.difference(before, after)),
+                    String.join("\n", Sets.difference(after, before))));
   }
 }

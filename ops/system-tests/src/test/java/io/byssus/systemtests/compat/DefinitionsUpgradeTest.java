@@ -1,5 +1,6 @@
 package io.byssus.systemtests.compat;
 
+import static io.byssus.systemtests.compat.ClusterSnapshot.assertSameLines;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -226,7 +227,15 @@ final class DefinitionsUpgradeTest {
         () -> assertSameLines("untouched records", untouched(records), untouched(recordsNow)),
         () -> assertSameLines("identities", identities, identitiesNow),
         () -> assertSameLines("metrics", metrics, Sets.intersection(metricsNow, metrics)));
+
+    await(
+        "deleting every definition leaves nothing",
+        () -> {
+          DefinitionRemains.deleteUnread(client);
+          assertEquals(Set.of(), DefinitionRemains.find(cluster, client));
+        });
   }
+
 
   private String definitions() {
     return graph.map(GraphWorkload::definitions).orElse("")
@@ -371,17 +380,6 @@ final class DefinitionsUpgradeTest {
     return Sets.filter(records, record -> !record.matches(CHANGED_RECORD));
   }
 
-  private static void assertSameLines(String what, Set<String> before, Set<String> after) {
-    assertFalse(before.isEmpty(), "the release has no " + what);
-    assertTrue(
-        before.equals(after),
-        () ->
-            "%s differ%nonly before the upgrade:%n%s%nonly after the upgrade:%n%s%n"
-                .formatted(
-                    what,
-                    String.join("\n", Sets.difference(before, after)),
-                    String.join("\n", Sets.difference(after, before))));
-  }
 
   private static void await(String what, ThrowingRunnable assertion) {
     Awaitility.await(what)

@@ -4,6 +4,7 @@ import static io.byssus.demo.planners.PlannersGraph.differences;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.Comparators;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.ByssusClientException;
 import io.byssus.client.definitions.DefinitionDescription;
@@ -45,6 +46,10 @@ import redis.clients.jedis.Jedis;
  */
 final class GraphRun {
   private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(10);
+
+  /** The burst lasts until the killed processes are back, so a slower host gets more changes. */
+  private static final Duration REBUILD_TIME_PER_CHANGE = Duration.ofMillis(6);
+
   private static final Duration POLL = Duration.ofSeconds(1);
   private static final int SHOWN = 5;
 
@@ -138,9 +143,11 @@ final class GraphRun {
                 .number();
         request(() -> client.definitions().apply(definitions(30, receiver, redis)));
         kill(Phase.REBUILD, writer, receiver);
+        Duration timeout =
+            Comparators.max(BUILD_TIMEOUT, REBUILD_TIME_PER_CHANGE.multipliedBy(writer.changes()));
         await(
             "the switch of the webhook",
-            BUILD_TIMEOUT,
+            timeout,
             () -> graph.unfinished().stream().filter(it -> it.name().equals("nudge")).toList());
         kill(Phase.SWITCH, writer, receiver);
         await("the rebuild", BUILD_TIMEOUT, graph::unfinished);

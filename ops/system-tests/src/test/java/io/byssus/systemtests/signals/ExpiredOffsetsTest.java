@@ -122,7 +122,7 @@ final class ExpiredOffsetsTest {
       await()
           .until(
               () -> {
-                topics.deleteGroups(List.of(group));
+                topics.deleteGroups(group::equals);
                 return topics.committed(group).isEmpty();
               });
     }

@@ -11,7 +11,7 @@ import io.byssus.mariadb.EmbeddedMariaDb;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.systemtests.TestCluster;
-import io.byssus.tables.ViewNames;
+import io.byssus.views.spec.ViewNames;
 import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -126,7 +126,7 @@ final class LostOffsetsTest {
     ViewsRun.await(
         "the groups are empty and deleted",
         () -> {
-          topics.deleteGroups(groups);
+          topics.deleteGroups(groups::contains);
           return true;
         });
   }

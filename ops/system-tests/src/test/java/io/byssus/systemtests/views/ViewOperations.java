@@ -17,7 +17,7 @@ import io.byssus.client.operations.OperationDescription;
 import io.byssus.client.operations.OperationState;
 import io.byssus.systemtests.TestCluster;
 import io.byssus.tables.RowKey;
-import io.byssus.tables.ViewNames;
+import io.byssus.views.spec.ViewNames;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.producer.KafkaProducer;

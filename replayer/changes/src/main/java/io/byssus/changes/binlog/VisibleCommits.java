@@ -1,7 +1,7 @@
 package io.byssus.changes.binlog;
 
-import io.byssus.changes.database.DatabaseException;
 import io.byssus.runtime.Await;
+import io.byssus.tables.origin.DatabaseException;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

@@ -73,7 +73,7 @@ final class WaitPlan {
             if (generation.getFrozen()) {
               throw name.frozenError();
             }
-            return Optional.of(TableGeneration.of(name, generation));
+            return Optional.of(new TableGeneration(name, generation));
           }
         }
       }

@@ -1,5 +1,6 @@
 package io.byssus.changes.database;
 
+import io.byssus.tables.origin.DatabaseException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -2,6 +2,7 @@ package io.byssus.changes.database;
 
 import io.byssus.tables.TableName;
 import io.byssus.tables.flow.RowQuery;
+import io.byssus.tables.origin.DatabaseException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;

@@ -2,13 +2,13 @@ package io.byssus.changes.dynamodb;
 
 import io.byssus.changes.database.CopyRequest;
 import io.byssus.changes.database.Cursors;
-import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.LogPosition;
 import io.byssus.changes.database.Row;
 import io.byssus.changes.database.SnapshotRate;
 import io.byssus.changes.database.TableCopy;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.dynamodb.DynamoDbClients;
+import io.byssus.tables.origin.DatabaseException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

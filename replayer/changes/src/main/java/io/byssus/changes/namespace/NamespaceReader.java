@@ -1,6 +1,5 @@
 package io.byssus.changes.namespace;
 
-import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.TableReader;
 import io.byssus.client.ByssusClientException;
 import io.byssus.client.Consistency;
@@ -16,6 +15,7 @@ import io.byssus.model.Position;
 import io.byssus.tables.TableName;
 import io.byssus.tables.flow.RowQuery;
 import io.byssus.tables.namespace.NamespaceOrigin;
+import io.byssus.tables.origin.DatabaseException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;

@@ -2,9 +2,9 @@ package io.byssus.changes.postgres;
 
 import io.byssus.changes.database.ChunkedCopy;
 import io.byssus.changes.database.CopyRequest;
-import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.LogPosition;
 import io.byssus.changes.database.Row;
+import io.byssus.tables.origin.DatabaseException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;

@@ -2,13 +2,13 @@ package io.byssus.changes.postgres;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.byssus.changes.database.ColumnNotice;
-import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.RowJson;
 import io.byssus.changes.database.TableReader;
 import io.byssus.changes.postgres.TableDefinition.Column;
 import io.byssus.changes.postgres.TableDefinition.KeyColumn;
 import io.byssus.tables.TableName;
 import io.byssus.tables.flow.RowQuery;
+import io.byssus.tables.origin.DatabaseException;
 import io.byssus.tables.postgres.PostgresType;
 import java.io.IOException;
 import java.sql.SQLException;

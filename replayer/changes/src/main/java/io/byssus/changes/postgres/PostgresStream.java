@@ -2,7 +2,6 @@ package io.byssus.changes.postgres;
 
 import io.byssus.changes.database.ChangeStream;
 import io.byssus.changes.database.CopyRequest;
-import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.LogEnd;
 import io.byssus.changes.database.StreamMark;
 import io.byssus.changes.database.TableCopy;
@@ -11,6 +10,7 @@ import io.byssus.changes.postgres.WalReader.DivergedException;
 import io.byssus.runtime.Await;
 import io.byssus.tables.StaleColumns;
 import io.byssus.tables.TableName;
+import io.byssus.tables.origin.DatabaseException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -117,9 +117,9 @@ final class RereadRows {
         ? List.of()
         : List.of(
             ("webhooks and subscribers have missed intermediate states of rows in %d of the tables"
-                    + " (%s), because the WAL omits unchanged large values and generated columns. To"
-                    + " capture every change, run ALTER TABLE ... REPLICA IDENTITY FULL, and list"
-                    + " generated columns in 'leaveOutColumns'")
+                 + " (%s), because the WAL omits unchanged large values and generated columns. To"
+                 + " capture every change, run ALTER TABLE ... REPLICA IDENTITY FULL, and list"
+                 + " generated columns in 'leaveOutColumns'")
                 .formatted(merged.size(), String.join(", ", Iterables.limit(merged, MAX_NAMED))));
   }
 

@@ -1,7 +1,7 @@
 package io.byssus.changes.postgres;
 
-import io.byssus.changes.database.DatabaseException;
 import io.byssus.tables.TableName;
+import io.byssus.tables.origin.DatabaseException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

@@ -27,7 +27,7 @@ import io.byssus.proto.internal.v1.ReadColumnsResponse;
 import io.byssus.runtime.Rpcs;
 import io.byssus.runtime.access.Caller;
 import io.byssus.runtime.kafka.KafkaClients;
-import io.byssus.sinks.kind.SinkKind;
+import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.SnapshotRequest;
@@ -35,6 +35,7 @@ import io.byssus.tables.SnapshotRequests;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TablePatterns;
+import io.byssus.tables.flow.FlowContext;
 import io.byssus.tables.subscriptions.DerivedSource;
 import io.byssus.tables.subscriptions.SubscriptionHost;
 import io.grpc.BindableService;
@@ -64,9 +65,10 @@ public final class ChangeService implements BindableService {
   public ChangeService(DispatcherContext context) {
     this(
         context.kafka(),
+        topics -> FlowContext.of(context, topics),
         context::clusterName,
         context.generations(ChangeSourceSpec.KIND.name()),
-        context.generations(SinkKind.KIND.name())::findRunning,
+        context.generations(TableInput.SINK)::findRunning,
         derivedGenerations(context),
         SubscriptionHost.of(context),
         request -> CatalogService.call(context, request),
@@ -75,6 +77,7 @@ public final class ChangeService implements BindableService {
 
   ChangeService(
       KafkaClients kafka,
+      Function<Topics, FlowContext> flows,
       Supplier<String> cluster,
       ServedGenerations generations,
       Function<String, Generation> runningSinks,
@@ -85,7 +88,7 @@ public final class ChangeService implements BindableService {
     this.kafka = kafka;
     this.cluster = cluster;
     this.generations = generations;
-    this.letters = new DeadLetterCalls(kafka, cluster, runningSinks, derived);
+    this.letters = new DeadLetterCalls(kafka, flows, cluster, runningSinks, derived);
     this.catalogs = catalogs;
     this.derived = derived;
     this.subscriptions = subscriptions;

@@ -5,6 +5,7 @@ import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.Needs;
 import io.byssus.definitions.yaml.DefinitionKinds;
 import io.byssus.definitions.yaml.Definitions;
+import io.byssus.engine.letters.DeadLetterReader;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.Permission;
@@ -19,16 +20,17 @@ import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.runtime.access.Caller;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
-import io.byssus.sinks.DeadLetterReader;
-import io.byssus.sinks.SinkNames;
-import io.byssus.sinks.SinkSpec;
-import io.byssus.sinks.kind.SinkKind;
+import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableInput;
+import io.byssus.tables.flow.FlowContext;
+import io.byssus.tables.flow.TableFlow;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import org.apache.kafka.common.KafkaException;
 
 /** The RPCs that list, open and replay dead letters. */
 final class DeadLetterCalls {
@@ -40,17 +42,22 @@ final class DeadLetterCalls {
   /** The types of the resources that hold a definition's input. */
   private static final Set<String> INPUT_TYPES = Set.of(Needs.TOPIC, "namespace", "history");
 
+  private static final Duration KAFKA_TIMEOUT = Duration.ofSeconds(8);
+
   private final KafkaClients kafka;
+  private final Function<Topics, FlowContext> flows;
   private final Supplier<String> cluster;
   private final Function<String, Generation> runningSinks;
   private final Function<DefinitionName, List<Generation>> generations;
 
   DeadLetterCalls(
       KafkaClients kafka,
+      Function<Topics, FlowContext> flows,
       Supplier<String> cluster,
       Function<String, Generation> runningSinks,
       Function<DefinitionName, List<Generation>> generations) {
     this.kafka = kafka;
+    this.flows = flows;
     this.cluster = cluster;
     this.runningSinks = runningSinks;
     this.generations = generations;
@@ -88,10 +95,14 @@ final class DeadLetterCalls {
           "sink", "must be the name of a sink; for other kinds, call RebuildDefinition");
     }
     Generation running = runningSinks.apply(sink);
-    SinkSpec spec = Definitions.readStored(running.getYaml(), SinkKind.KIND);
-    try {
-      long letters = spec.target().replayDeadLetters(spec, names(sink, running), kafka);
+    var generation = new TableGeneration(new DefinitionName(TableInput.SINK, sink), running);
+    try (Topics topics = kafka.topics(cluster.get(), KAFKA_TIMEOUT)) {
+      long letters =
+          TableFlow.family(generation.definition())
+              .replayDeadLetters(generation, flows.apply(topics));
       return ReplayDeadLettersResponse.newBuilder().setLetters(letters).build();
+    } catch (KafkaException e) {
+      throw DeadLetterReader.unavailable(e);
     } catch (InterruptedException e) {
       throw ChangeService.interrupted(e);
     }
@@ -123,13 +134,13 @@ final class DeadLetterCalls {
           .filter(need -> need.level() == Level.READ && INPUT_TYPES.contains(need.type()))
           .forEach(caller::require);
     }
-    return new DeadLetterReader(
-        kafka,
-        sink
-            ? Definitions.readStored(serving.getYaml(), SinkKind.KIND)
-                .target()
-                .deadLetterTopic(names(name.name(), serving), kafka)
-            : TableInput.topics(cluster.get(), name, serving.getNumber()).deadLetters());
+    try (Topics topics = kafka.topics(cluster.get(), KAFKA_TIMEOUT)) {
+      var generation = new TableGeneration(name, serving);
+      return new DeadLetterReader(
+          kafka, TableFlow.family(name).deadLetterTopic(generation, flows.apply(topics)));
+    } catch (KafkaException e) {
+      throw DeadLetterReader.unavailable(e);
+    }
   }
 
   private static <S> List<Permission> needs(
@@ -153,9 +164,5 @@ final class DeadLetterCalls {
           field, "is a change source, which has no dead letters; name a definition that reads it");
     }
     return name;
-  }
-
-  private SinkNames names(String sink, Generation generation) {
-    return new SinkNames(cluster.get(), sink, generation.getNumber());
   }
 }

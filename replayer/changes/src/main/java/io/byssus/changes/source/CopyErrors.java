@@ -1,7 +1,7 @@
 package io.byssus.changes.source;
 
-import io.byssus.changes.database.DatabaseException;
 import io.byssus.tables.TableName;
+import io.byssus.tables.origin.DatabaseException;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;

@@ -4,14 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
-import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.Row;
 import io.byssus.changes.database.RowJson;
 import io.byssus.changes.database.TableCopy;
 import io.byssus.changes.source.TopicRecords.Position;
-import io.byssus.replayer.KeyIndexes;
+import io.byssus.engine.KeyIndexes;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableName;
+import io.byssus.tables.origin.DatabaseException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Iterator;

@@ -2,11 +2,11 @@ package io.byssus.changes.source;
 
 import com.google.common.collect.Maps;
 import io.byssus.changes.database.ChangeStream;
-import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.LogEnd;
 import io.byssus.tables.Cut;
 import io.byssus.tables.StaleColumns;
 import io.byssus.tables.TableName;
+import io.byssus.tables.origin.DatabaseException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

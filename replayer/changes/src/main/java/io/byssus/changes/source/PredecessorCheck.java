@@ -5,13 +5,13 @@ import io.byssus.clustermap.health.PartStates;
 import io.byssus.clustermap.health.SkippedChanges;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.engine.OffsetBackup;
+import io.byssus.engine.tracking.SourceWait;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.definitions.v1.PartStatus.Role;
-import io.byssus.replayer.OffsetBackup;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.kafka.Topics;
-import io.byssus.sinks.tracking.SourceWait;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.TableGeneration;
 import java.time.Clock;
@@ -124,7 +124,8 @@ final class PredecessorCheck implements AutoCloseable {
         .flatMap(warning -> SkippedChanges.parse(warning).stream())
         .forEach(store::addWarning);
     long startMs = CLOCK.millis();
-    var source = TableGeneration.of(generation.definition(), old);
+    var source =
+        TableGeneration.fetch(context.controlPlane(), generation.definition(), old.number());
     progress = "waiting for generation %d to read the database's log".formatted(old.number());
     try (Topics topics = context.kafka().topics(context.clusterName());
         var wait = new SourceWait(source, Set.of(), topics, context)) {

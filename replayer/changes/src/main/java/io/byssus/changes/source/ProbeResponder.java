@@ -1,7 +1,6 @@
 package io.byssus.changes.source;
 
 import io.byssus.changes.database.ChangeStream;
-import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.LogEnd;
 import io.byssus.proto.kv.v1.ResultCondition.Code;
 import io.byssus.tables.Probe;
@@ -9,6 +8,7 @@ import io.byssus.tables.Probe.Response;
 import io.byssus.tables.StaleColumns;
 import io.byssus.tables.TableName;
 import io.byssus.tables.flow.HeldTables;
+import io.byssus.tables.origin.DatabaseException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IdentityHashMap;

@@ -1,10 +1,10 @@
 package io.byssus.changes.source;
 
 import io.byssus.changes.database.ChangeStream;
-import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.LogEnd;
 import io.byssus.changes.source.TopicRecords.Position;
 import io.byssus.tables.TableName;
+import io.byssus.tables.origin.DatabaseException;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;

@@ -2,7 +2,6 @@ package io.byssus.changes.source;
 
 import io.byssus.changes.database.ChangeStream;
 import io.byssus.changes.database.CopyRequest;
-import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.LogPosition;
 import io.byssus.changes.database.SnapshotRate;
 import io.byssus.changes.database.TableCopy;
@@ -13,6 +12,7 @@ import io.byssus.tables.RowKey;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.StaleColumns;
 import io.byssus.tables.TableName;
+import io.byssus.tables.origin.DatabaseException;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;

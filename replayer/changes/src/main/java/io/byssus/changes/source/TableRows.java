@@ -3,7 +3,6 @@ package io.byssus.changes.source;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.byssus.changes.database.Database;
-import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.TableReader;
 import io.byssus.changes.hiding.HiddenColumnGuard;
 import io.byssus.definitions.family.ReplayerContext;
@@ -17,6 +16,8 @@ import io.byssus.tables.TableName;
 import io.byssus.tables.TableSelection;
 import io.byssus.tables.flow.RowLookup;
 import io.byssus.tables.flow.RowQuery;
+import io.byssus.tables.flow.SourceRows;
+import io.byssus.tables.origin.DatabaseException;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.HashSet;
@@ -33,13 +34,6 @@ import java.util.function.UnaryOperator;
  * thread-safe.
  */
 public final class TableRows implements SourceRows, RowLookup {
-  /**
-   * A row.
-   *
-   * @param key what it is found by in the store
-   * @param json its columns, however many bytes they are
-   */
-  public record Row(RowKey key, ByteString json) {}
 
   private final TableReader reader;
   private final Optional<HiddenColumnGuard> guard;
@@ -195,7 +189,7 @@ public final class TableRows implements SourceRows, RowLookup {
     }
   }
 
-  /** The names of the open table's primary key columns. */
+  @Override
   public List<String> keyNames() {
     return reader.keyNames();
   }

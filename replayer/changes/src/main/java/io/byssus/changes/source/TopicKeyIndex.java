@@ -6,7 +6,7 @@ import com.google.common.primitives.Bytes;
 import com.google.common.primitives.Ints;
 import com.google.common.primitives.Longs;
 import io.byssus.changes.database.Row;
-import io.byssus.replayer.TemporaryStore;
+import io.byssus.engine.TemporaryStore;
 import io.byssus.runtime.kafka.TopicReader;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ControlRecords;

@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.changes.database.AddressCheck;
-import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.source.Capture;
 import io.byssus.changes.source.Servers;
 import io.byssus.mariadb.DatabaseServer;
 import io.byssus.ports.FreePorts;
 import io.byssus.runtime.net.ProbedSockets;
 import io.byssus.tables.mysql.DatabaseConnection;
+import io.byssus.tables.origin.DatabaseException;
 import io.byssus.testkit.proxy.FaultProxy;
 import io.byssus.testkit.proxy.ProxyLoop;
 import io.debezium.config.Configuration;

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.source.Servers;
 import io.byssus.mariadb.DatabaseServer;
 import io.byssus.tables.mysql.DatabaseConnection;
+import io.byssus.tables.origin.DatabaseException;
 import io.byssus.testkit.Background;
 import java.sql.Connection;
 import java.sql.ResultSet;

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.differential.Catalog.Column;
 import io.byssus.changes.differential.Catalog.Table;
 import io.byssus.changes.source.Capture;
@@ -16,7 +15,9 @@ import io.byssus.tables.RowKey;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TableRecord;
 import io.byssus.tables.TableRecordReader;
+import io.byssus.tables.flow.SourceRows;
 import io.byssus.tables.mysql.DatabaseConnection;
+import io.byssus.tables.origin.DatabaseException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -242,14 +243,14 @@ final class ComparedCapture implements AutoCloseable {
                     row.record().key().getBytes(UTF_8), row.record().value().getBytes(UTF_8));
         stored.put(written.key(), written.row().toStringUtf8());
       }
-      List<TableRows.Row> paged = new ArrayList<>();
+      List<SourceRows.Row> paged = new ArrayList<>();
       for (int size = -1; size < paged.size() && size <= stored.size(); ) {
         size = paged.size();
         Optional<RowKey> last =
             size == 0 ? Optional.empty() : Optional.of(paged.get(size - 1).key());
         verification.after(last, stored.size() / 2 + 1, paged::add);
       }
-      for (TableRows.Row row : paged) {
+      for (SourceRows.Row row : paged) {
         String read = row.json().toStringUtf8();
         String mirrored = stored.get(row.key());
         if (!read.equals(mirrored)) {

@@ -21,6 +21,7 @@ import io.byssus.tables.RowKey;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TableRecord;
 import io.byssus.tables.TableRecordReader;
+import io.byssus.tables.flow.SourceRows;
 import io.byssus.tables.postgres.PostgresOrigin;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -211,7 +212,7 @@ final class Mirrors implements AutoCloseable {
             .collect(Collectors.toMap(Map.Entry::getKey, row -> row.getValue().json));
     try (TableRows rows = reader()) {
       assertEquals(true, rows.open(name));
-      List<TableRows.Row> read = new ArrayList<>();
+      List<SourceRows.Row> read = new ArrayList<>();
       for (int before = -1; read.size() > before; ) {
         before = read.size();
         rows.after(
@@ -230,9 +231,9 @@ final class Mirrors implements AutoCloseable {
     return TableRows.of("test", "rows", spec, file -> PostgresProcess.CAPTURE_PASSWORD, kafka);
   }
 
-  private static Map<RowKey, String> byKey(List<TableRows.Row> rows) {
+  private static Map<RowKey, String> byKey(List<SourceRows.Row> rows) {
     return rows.stream()
-        .collect(Collectors.toMap(TableRows.Row::key, r -> r.json().toStringUtf8()));
+        .collect(Collectors.toMap(SourceRows.Row::key, r -> r.json().toStringUtf8()));
   }
 
   private Map<RowKey, Stored> mirror(TableName table) {

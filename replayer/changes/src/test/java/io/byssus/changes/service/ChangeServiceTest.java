@@ -81,6 +81,7 @@ class ChangeServiceTest {
     var service =
         new ChangeService(
             new KafkaClients(kafka.bootstrapServers()),
+            null,
             () -> "test",
             source -> serving,
             sink -> Generation.newBuilder().setNumber(serving).build(),

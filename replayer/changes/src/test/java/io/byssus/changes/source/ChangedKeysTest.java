@@ -2,7 +2,7 @@ package io.byssus.changes.source;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.byssus.replayer.KeyIndexes;
+import io.byssus.engine.KeyIndexes;
 import io.byssus.tables.RowKey;
 import java.util.HashSet;
 import java.util.Random;

@@ -6,6 +6,10 @@ import io.byssus.changes.dynamodb.DynamoDbCapture;
 import io.byssus.changes.source.Capture;
 import io.byssus.changes.source.Servers;
 import io.byssus.changes.source.TableRows;
+import io.byssus.engine.verify.Differences;
+import io.byssus.engine.verify.Mirror;
+import io.byssus.engine.verify.TableComparison;
+import io.byssus.engine.verify.TopicWindow;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
@@ -91,7 +95,8 @@ class DynamoDbComparisonTest {
       throws Exception {
     try (var rows = TableRows.of("test", NAME, spec, DynamoDbCapture.SECRETS::get, kafka);
         var window = new TopicWindow(kafka, topics, TABLE, NAME, waits -> {})) {
-      var repairer = Optional.of(Verification.repair(kafka, topics, TABLE)).filter(r -> repair);
+      var repairer =
+          Optional.of(TableComparison.bySnapshots(kafka, topics, TABLE)).filter(r -> repair);
       return new TableComparison(TABLE, rows, mirror, window, repairer, progress -> {})
           .run()
           .orElseThrow();

@@ -1,12 +1,14 @@
 package io.byssus.changes.verify;
 
 import com.google.protobuf.ByteString;
-import io.byssus.changes.source.TableRows;
+import io.byssus.engine.streams.Keys;
+import io.byssus.engine.verify.Mirror;
+import io.byssus.engine.verify.RowDigest;
 import io.byssus.model.Limits;
-import io.byssus.replayer.streams.Keys;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableRecord;
 import io.byssus.tables.TableRecordReader;
+import io.byssus.tables.flow.SourceRows;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -102,7 +104,7 @@ final class FollowedTable implements Mirror, AutoCloseable {
   }
 
   @Override
-  public Optional<ByteString> expected(TableRows.Row row) {
+  public Optional<ByteString> expected(SourceRows.Row row) {
     int bytes = row.json().size();
     return row.key().bytes() > Limits.MAX_KEY_BYTES
         ? Optional.empty()

@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.byssus.changes.source.Capture;
 import io.byssus.changes.source.Servers;
 import io.byssus.changes.source.TableRows;
+import io.byssus.engine.verify.Differences;
+import io.byssus.engine.verify.TableComparison;
+import io.byssus.engine.verify.TopicWindow;
 import io.byssus.mariadb.EmbeddedMariaDb;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.tables.ChangeTopics;
@@ -132,7 +135,9 @@ class TableComparisonTest {
               rows,
               mirror,
               window,
-              repair ? Optional.of(Verification.repair(kafka, topics, TABLE)) : Optional.empty(),
+              repair
+                  ? Optional.of(TableComparison.bySnapshots(kafka, topics, TABLE))
+                  : Optional.empty(),
               progress -> {})
           .run();
     }

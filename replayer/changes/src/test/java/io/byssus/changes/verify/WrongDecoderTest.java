@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.byssus.changes.source.Capture;
 import io.byssus.changes.source.Servers;
 import io.byssus.changes.source.TableRows;
+import io.byssus.engine.verify.Differences;
+import io.byssus.engine.verify.TableComparison;
+import io.byssus.engine.verify.TopicWindow;
 import io.byssus.fakes.PlantedFault;
 import io.byssus.runtime.FaultPoint;
 import io.byssus.runtime.kafka.KafkaClients;
@@ -75,7 +78,7 @@ class WrongDecoderTest {
   private Differences repair(FollowedTable mirror) throws Exception {
     try (TableRows rows = Capture.rows(spec);
         var window = new TopicWindow(kafka, topics, TABLE, NAME, waits -> {})) {
-      var repair = Optional.of(Verification.repair(kafka, topics, TABLE));
+      var repair = Optional.of(TableComparison.bySnapshots(kafka, topics, TABLE));
       return new TableComparison(TABLE, rows, mirror, window, repair, progress -> {})
           .run()
           .orElseThrow();

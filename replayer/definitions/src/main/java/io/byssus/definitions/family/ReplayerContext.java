@@ -1,6 +1,7 @@
 package io.byssus.definitions.family;
 
 import io.byssus.client.ByssusClient;
+import io.byssus.clustermap.ControlPlaneClient;
 import io.byssus.model.Formats;
 import io.byssus.proto.definitions.v1.PartStatus.Reason;
 import io.byssus.runtime.kafka.KafkaClients;
@@ -20,6 +21,7 @@ import java.util.function.UnaryOperator;
  * @param format the cluster's format as this replayer last received it; does not block
  * @param kafka how to reach Kafka
  * @param client a client of the cluster
+ * @param controlPlane the client of the control plane
  * @param connectorStatus what is known of a connector of {@link GenerationRun#connectors}, by name
  * @param secrets reads a file of the folder for secrets; throws where it cannot be read
  * @param metrics where measurements are registered
@@ -37,6 +39,7 @@ public record ReplayerContext(
     IntSupplier format,
     KafkaClients kafka,
     ByssusClient client,
+    ControlPlaneClient controlPlane,
     Function<String, ConnectorStatus> connectorStatus,
     UnaryOperator<String> secrets,
     MeterRegistry metrics,
@@ -46,7 +49,7 @@ public record ReplayerContext(
     Runnable reportChanged,
     Plugins classes,
     int extraThreads) {
-  /** A context without users' classes and extra threads, in a cluster of the highest format. */
+  /** A context for tests, without a control plane, users' classes and extra threads. */
   public ReplayerContext(
       String clusterName,
       Supplier<Ownership> ownership,
@@ -65,6 +68,7 @@ public record ReplayerContext(
         () -> Formats.HIGHEST,
         kafka,
         client,
+        null,
         connectorStatus,
         secrets,
         metrics,

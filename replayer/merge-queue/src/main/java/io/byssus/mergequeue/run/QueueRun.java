@@ -12,6 +12,9 @@ import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.engine.GenerationRemoval;
+import io.byssus.engine.streams.StreamsLoop;
+import io.byssus.engine.streams.StreamsSettings;
 import io.byssus.mergequeue.spec.MergeQueueSpec;
 import io.byssus.mergequeue.state.QueueStateMachine;
 import io.byssus.model.ErrorCode;
@@ -24,9 +27,6 @@ import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.proto.mergequeue.v1.CheckSettings;
 import io.byssus.proto.mergequeue.v1.MergeMethod;
 import io.byssus.proto.mergequeue.v1.QueueSettings;
-import io.byssus.replayer.streams.StreamsLoop;
-import io.byssus.replayer.streams.StreamsRemoval;
-import io.byssus.replayer.streams.StreamsSettings;
 import io.byssus.runtime.kafka.Topics;
 import java.time.Duration;
 import java.time.Instant;
@@ -199,12 +199,12 @@ public final class QueueRun implements GenerationRun, StreamsLoop.Application {
       return;
     }
     QueueNames names = names(generation, context);
-    StreamsRemoval.remove(
+    // The hyphen of Kafka Streams' topics can also continue the name of another queue.
+    String changelog = names.application() + "-" + EventApplier.CHANGELOG;
+    GenerationRemoval.remove(
         context,
-        names.application(),
-        List.of(names.application()),
-        defined ? List.of() : List.of(names.checks()),
-        EventApplier.CHANGELOG);
+        name -> GenerationRemoval.isOf(names.application(), name) || name.equals(changelog),
+        defined ? List.of() : List.of(names.checks()));
   }
 
   private static boolean isDefined(DefinitionName name, ReplayerContext context) {

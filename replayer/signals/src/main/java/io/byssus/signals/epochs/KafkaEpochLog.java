@@ -1,6 +1,6 @@
 package io.byssus.signals.epochs;
 
-import io.byssus.replayer.streams.StreamsSettings;
+import io.byssus.engine.streams.StreamsSettings;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.RecordsAhead;
 import io.byssus.runtime.kafka.TopicReader;

@@ -1,19 +1,14 @@
 package io.byssus.signals.run;
 
-import io.byssus.client.definitions.GenerationDescription;
-import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
-import io.byssus.expressions.JsonValues;
-import io.byssus.runtime.kafka.Topics;
-import io.byssus.runtime.kafka.WriteOnceRecord;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.SpecColumns;
 import io.byssus.tables.SourceDatabases;
-import io.byssus.tables.TableGeneration;
-import io.byssus.tables.cuts.Atomicity;
 import io.byssus.tables.cuts.CutInput;
 import io.byssus.tables.cuts.CutInputs;
-import io.byssus.tables.cuts.Weakness;
+import io.byssus.tables.flow.FlowContext;
+import io.byssus.tables.plan.Atomicity;
+import io.byssus.tables.plan.Weakness;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
@@ -22,10 +17,7 @@ import java.util.Optional;
 
 /** Decides the atomicity of a generation before it first runs. See decision 0107. */
 record AtomicityDecider(
-    RunnableGeneration generation,
-    SourceDatabases databases,
-    Topics topics,
-    ReplayerContext context) {
+    RunnableGeneration generation, SourceDatabases databases, FlowContext context) {
   /**
    * The mode of a generation.
    *
@@ -50,59 +42,22 @@ record AtomicityDecider(
     boolean isGated() {
       return atomicity == Atomicity.TRANSACTION;
     }
-
-    private byte[] toJson() {
-      return JsonValues.write(
-          weakness
-              .<Map<String, ?>>map(
-                  one -> Map.of("input", one.input(), "reason", one.reason(), "forced", forced))
-              .orElse(Map.of(Atomicity.KEY, atomicity.name())));
-    }
-
-    private static Decision fromJson(byte[] json) {
-      Map<String, Object> fields = JsonValues.readObject(json);
-      return fields.get(Atomicity.KEY) instanceof String name
-          ? new Decision(Atomicity.valueOf(name), Optional.empty(), false)
-          : unless(
-              Optional.of(
-                  new Weakness((String) fields.get("input"), (String) fields.get("reason"))),
-              Boolean.TRUE.equals(fields.get("forced")));
-    }
   }
 
-  /**
-   * Returns the generation's decision, and makes it if there is none. Call it before the result
-   * topics are created.
-   */
-  Decision decide(SignalNames names) {
+  Decision decide() {
     var spec = (EventSpec) generation.spec();
-    // A generation without types was created before format 5, whose replayers have no gates.
     if (!spec.followsRows()
         || !generation.typed()
         || spec.atomicity().equals(Optional.of(Atomicity.ROW))) {
       return Decision.ROW;
     }
-    // One request, because brokers can differ in which new topics they report.
-    var existing = topics.names();
-    if (existing.contains(names.atomicity())) {
-      Optional<byte[]> stored = record(names).read();
-      if (stored.isPresent()) {
-        return Decision.fromJson(stored.get());
-      }
-    }
-    return existing.contains(names.results())
-        ? Decision.ROW
-        : Decision.fromJson(record(names).propose(propose(names, spec).toJson()));
-  }
-
-  private Decision propose(SignalNames names, EventSpec spec) {
-    Optional<Decision> kept = spec.atomicity().isPresent() ? Optional.empty() : predecessor(names);
+    Optional<Decision> kept = spec.atomicity().isPresent() ? Optional.empty() : predecessor();
     if (kept.isPresent() && kept.get().keepsRow()) {
       return kept.get();
     }
     boolean chosen = spec.atomicity().isPresent() || kept.isPresent();
     return Decision.unless(
-        inputs().stream()
+        inputs(generation, context).stream()
             .flatMap(input -> (chosen ? input.lackOfCommits() : objection(input)).stream())
             .findFirst(),
         chosen);
@@ -121,40 +76,35 @@ record AtomicityDecider(
   }
 
   /** The decision of the serving generation, unless its definition has set the mode. */
-  private Optional<Decision> predecessor(SignalNames names) {
-    Optional<GenerationDescription> serving =
-        context
-            .client()
-            .definitions()
-            .get(names.definition().kind(), names.definition().name())
-            .serving();
-    return serving
-        .filter(one -> one.number() != names.generation())
+  private Optional<Decision> predecessor() {
+    return context
+        .predecessor(generation.definition(), generation.number())
         .filter(
             one ->
-                TableGeneration.of(names.definition(), one).spec() instanceof EventSpec old
+                one.spec() instanceof EventSpec old
                     && old.followsRows()
                     && old.atomicity().isEmpty())
         .map(
             one ->
-                record(names.with(one.number()))
-                    .find()
-                    .map(Decision::fromJson)
+                context
+                    .findPlan(one)
+                    .map(
+                        plan ->
+                            new Decision(
+                                plan.atomicity(),
+                                plan.weakness(),
+                                SignalDecisions.of(plan).forced()))
                     .orElse(Decision.ROW));
   }
 
   /** The inputs, in the order of their names. */
-  List<CutInput> inputs() {
-    var resolver = new CutInputs(topics, context);
+  static List<CutInput> inputs(RunnableGeneration generation, FlowContext context) {
+    var resolver = new CutInputs(context);
     return SpecColumns.of((EventSpec) generation.spec()).entrySet().stream()
         .map(
             in ->
                 resolver.resolve(in.getKey(), generation.inputs().get(in.getKey()), in.getValue()))
         .sorted(Comparator.comparing(CutInput::name))
         .toList();
-  }
-
-  private WriteOnceRecord record(SignalNames names) {
-    return WriteOnceRecord.of(context.kafka(), topics, names.atomicity());
   }
 }

@@ -3,7 +3,7 @@ package io.byssus.signals.run;
 import io.byssus.client.ByssusClientException;
 import io.byssus.clustermap.health.SkippedChanges;
 import io.byssus.definitions.family.ReplayerContext;
-import io.byssus.replayer.OffsetBackup;
+import io.byssus.engine.OffsetBackup;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

@@ -1,9 +1,8 @@
 package io.byssus.signals.run;
 
-import io.byssus.client.ByssusClientException;
-import io.byssus.client.definitions.DefinitionDescription;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.model.ByssusException;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.topology.SignalPlan;
 import io.byssus.tables.flow.FlowBarrier;
@@ -57,9 +56,9 @@ final class FirstLoadCheck {
     if (System.nanoTime() - recheckAt < 0) {
       return false;
     }
+    var flow = FlowContext.of(context, topics);
     if (barrier.isEmpty()) {
-      var flow = FlowContext.of(context, topics);
-      var stages = new SignalStages(flow).own(names, plan.spec(), plan.retraction(), inputs);
+      var stages = new SignalResources(names, plan, inputs).computing(topics::partitions);
       barrier = Optional.of(new FlowBarrier(flow, CLOCK, stages));
       barrierMs = timeMs;
     }
@@ -67,7 +66,7 @@ final class FirstLoadCheck {
       if (!barrier.get().step()) {
         return false;
       }
-      Optional<LostEvents> lost = inheritance.inherits() ? Optional.empty() : lostEvents(topics);
+      Optional<LostEvents> lost = inheritance.inherits() ? Optional.empty() : lostEvents(flow);
       if (lost.isPresent() && lost.get().awaitsCopy(plan.spec(), barrierMs)) {
         restart();
         refusal = "";
@@ -77,7 +76,7 @@ final class FirstLoadCheck {
                 .or(() -> lost.flatMap(events -> events.unreadableHistory(plan.spec(), names)))
                 .orElse("");
       }
-    } catch (ByssusClientException e) {
+    } catch (ByssusException e) {
       refusal =
           "failed to check whether this generation is missing events, so it does not serve reads"
               + " yet: "
@@ -87,12 +86,8 @@ final class FirstLoadCheck {
     return refusal.isEmpty() && barrier.isPresent();
   }
 
-  private Optional<LostEvents> lostEvents(Topics topics) {
-    DefinitionDescription definition =
-        context.client().definitions().get(names.definition().kind(), names.definition().name());
-    return definition
-        .serving()
-        .filter(serving -> serving.number() != names.generation())
-        .map(serving -> new LostEvents(topics, context, CLOCK, definition, serving, inputs));
+  private Optional<LostEvents> lostEvents(FlowContext flow) {
+    return flow.predecessor(names.definition(), names.generation())
+        .map(serving -> new LostEvents(flow, CLOCK, serving, inputs));
   }
 }

@@ -1,59 +1,32 @@
 package io.byssus.signals.run;
 
-import io.byssus.client.DefinitionsClient;
-import io.byssus.client.definitions.DefinitionDescription;
-import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.definitions.DefinitionName;
-import io.byssus.definitions.family.ReplayerContext;
-import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.SignalSpec;
 import io.byssus.tables.TableGeneration;
+import io.byssus.tables.flow.FlowContext;
 import java.time.Clock;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /** Decides the {@link Inheritance} of a generation before it first runs. */
-record InheritanceDecider(Topics topics, ReplayerContext context, Clock clock) {
+record InheritanceDecider(FlowContext context, Clock clock) {
 
-  /**
-   * Returns the generation's decision, and makes it if there is none. Call it before the result
-   * topics are created: their existence shows that the decision is made, also to the definitions
-   * that read them.
-   *
-   * @param inputs the generations that it reads from
-   */
+  /** Decides for a generation that reads from the generations {@code inputs}. */
   Inheritance decide(SignalNames names, EventSpec spec, Map<DefinitionName, Integer> inputs) {
-    // One request, because brokers can differ in which new topics they report.
-    Set<String> existing = topics.names();
-    if (existing.contains(names.results())) {
-      return existing.contains(names.inheritance())
-          ? Inheritance.read(names, topics, context.kafka())
-          : Inheritance.NONE;
-    }
-    DefinitionDescription definition =
-        definitions().get(names.definition().kind(), names.definition().name());
-    Optional<GenerationDescription> serving =
-        definition
-            .serving()
-            .filter(one -> one.number() != names.generation())
-            .filter(one -> one.namespaces().containsKey(names.definition().name()))
-            .filter(
-                one ->
-                    one.frozen()
-                        || Inheritance.of(names.with(one.number()), topics, context.kafka())
-                            .inherits());
+    Optional<TableGeneration> serving =
+        context
+            .predecessor(names.definition(), names.generation())
+            .filter(one -> one.stored().containsNamespaces(names.definition().name()))
+            .filter(one -> one.frozen() || SignalDecisions.inherits(one, context));
     if (serving.isEmpty()) {
       return Inheritance.NONE;
     }
     int from = serving.get().number();
-    Inheritance decision =
-        new LostEvents(topics, context, clock, definition, serving.get(), inputs)
-            .loss(spec)
-            .map(loss -> decision(from, loss, obstacle(names, spec, from)))
-            .orElse(Inheritance.NONE);
-    return decision.propose(names, topics, context.kafka());
+    return new LostEvents(context, clock, serving.get(), inputs)
+        .loss(spec)
+        .map(loss -> decision(from, loss, obstacle(names, spec, from)))
+        .orElse(Inheritance.NONE);
   }
 
   private Inheritance decision(int from, String loss, Optional<String> obstacle) {
@@ -89,8 +62,8 @@ record InheritanceDecider(Topics topics, ReplayerContext context, Clock clock) {
     if (oldNumber == newNumber) {
       return true;
     }
-    TableGeneration older = TableGeneration.fetch(definitions(), name, oldNumber);
-    TableGeneration newer = TableGeneration.fetch(definitions(), name, newNumber);
+    TableGeneration older = context.generation(name, oldNumber);
+    TableGeneration newer = context.generation(name, newNumber);
     boolean same =
         (older.spec() instanceof SignalSpec before && newer.spec() instanceof SignalSpec after)
             ? before.events().equals(after.events())
@@ -109,9 +82,5 @@ record InheritanceDecider(Topics topics, ReplayerContext context, Clock clock) {
     return generation.spec() instanceof EventSpec spec
         ? spec.withoutPublishing()
         : generation.spec();
-  }
-
-  private DefinitionsClient definitions() {
-    return context.client().definitions();
   }
 }

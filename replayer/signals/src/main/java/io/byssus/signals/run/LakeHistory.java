@@ -3,9 +3,9 @@ package io.byssus.signals.run;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.byssus.clustermap.Threads;
+import io.byssus.engine.streams.StreamsSettings;
 import io.byssus.files.DataFile;
 import io.byssus.files.S3Files;
-import io.byssus.replayer.streams.StreamsSettings;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.runtime.kafka.WriteOnceRecord;
@@ -27,8 +27,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -53,11 +51,6 @@ record LakeHistory(
   private static final long HEAP_BYTES_PER_THREAD = 256 << 20;
   private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(1);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(8);
-
-  /** The groups of all rounds. */
-  static Stream<String> groups(String topic) {
-    return IntStream.range(0, MAX_ROUNDS).mapToObj(round -> group(topic, round));
-  }
 
   private static String group(String topic, int round) {
     return round == 0 ? topic : topic + "." + round;

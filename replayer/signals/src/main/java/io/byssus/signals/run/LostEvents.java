@@ -1,14 +1,10 @@
 package io.byssus.signals.run;
 
-import io.byssus.client.definitions.DefinitionDescription;
-import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.definitions.CopiedTopic;
-import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.DefinitionName;
-import io.byssus.definitions.family.ReplayerContext;
-import io.byssus.definitions.yaml.DefinitionKinds;
 import io.byssus.definitions.yaml.Definitions;
-import io.byssus.replayer.OffsetBackup;
+import io.byssus.engine.OffsetBackup;
+import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.runtime.kafka.TopicReader;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.remote.CopyStarts;
@@ -19,6 +15,7 @@ import io.byssus.signals.spec.TableSource;
 import io.byssus.tables.DerivedTable;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableInput;
+import io.byssus.tables.flow.FlowContext;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -39,13 +36,13 @@ import org.apache.kafka.common.config.TopicConfig;
  */
 final class LostEvents {
   private final Topics topics;
-  private final ReplayerContext context;
+  private final FlowContext context;
   private final Clock clock;
-  private final GenerationDescription serving;
+  private final TableGeneration serving;
   private final SignalNames servingNames;
   private final Map<DefinitionName, Integer> inputs;
   private final long appliedMs;
-  private final DefinitionKind<?> kind;
+  private final EventSpec served;
   private final NeededOffsets needed;
 
   /**
@@ -54,26 +51,25 @@ final class LostEvents {
    * @param inputs the generations that the new one reads from
    */
   LostEvents(
-      Topics topics,
-      ReplayerContext context,
+      FlowContext context,
       Clock clock,
-      DefinitionDescription definition,
-      GenerationDescription serving,
+      TableGeneration serving,
       Map<DefinitionName, Integer> inputs) {
-    this.topics = topics;
+    this.topics = context.topics();
     this.context = context;
     this.clock = clock;
     this.serving = serving;
     this.servingNames =
-        new SignalNames(
-            context.clusterName(),
-            new DefinitionName(definition.kind(), definition.name()),
-            serving.number());
+        new SignalNames(context.clusterName(), serving.definition(), serving.number());
     this.inputs = inputs;
-    this.kind = DefinitionKinds.byName().get(definition.kind());
+    this.served = (EventSpec) serving.spec();
     this.needed = new NeededOffsets(topics, context.kafka(), servingNames);
     this.appliedMs =
-        definition.current().map(wanted -> wanted.applied().toEpochMilli()).orElse(Long.MAX_VALUE);
+        TableGeneration.all(context.controlPlane(), serving.definition()).stream()
+            .filter(one -> one.building() || one.state() == GenerationState.SERVING)
+            .findFirst()
+            .map(wanted -> wanted.stored().getAppliedMs())
+            .orElse(Long.MAX_VALUE);
   }
 
   /** Why the new generation must not be served, with the next step; empty if it may. */
@@ -101,7 +97,6 @@ final class LostEvents {
     if (timeMs >= appliedMs || spec.sources().stream().allMatch(one -> one.copied().isEmpty())) {
       return false;
     }
-    EventSpec served = (EventSpec) Definitions.readStored(serving.yaml(), kind);
     return spec.sources().stream()
         .filter(source -> source.copied().isPresent() && !isAdded(source, spec, served))
         .anyMatch(source -> served.sources().stream().noneMatch(old -> isSame(old, source)));
@@ -135,8 +130,7 @@ final class LostEvents {
     return inheritedLoss(source, spec.lifetime(source))
         .filter(
             loss ->
-                Definitions.readStored(serving.yaml(), SignalSpec.KIND).sources().stream()
-                    .anyMatch(old -> old.history().equals(source.history())));
+                served.sources().stream().anyMatch(old -> old.history().equals(source.history())));
   }
 
   /** Which events are lost, regardless of {@code partial} and {@code history}; empty if none. */
@@ -162,29 +156,17 @@ final class LostEvents {
   }
 
   private Optional<String> historyLoss(EventSpec spec, EventSource source) {
-    EventSpec served = (EventSpec) Definitions.readStored(serving.yaml(), kind);
     if (isAdded(source, spec, served)) {
       return Optional.empty();
     }
     DefinitionName from = source.input().orElseThrow().from();
-    GenerationDescription input =
-        context.client().definitions().get(from.kind(), from.name()).generations().stream()
-            .filter(one -> one.number() == inputs.get(from))
-            .findFirst()
-            .orElseThrow(
-                () ->
-                    new IllegalStateException(
-                        "the generation of " + from + " that this one reads was removed"));
+    TableGeneration input = context.generation(from, inputs.get(from));
     Optional<Duration> rowAge =
-        TableGeneration.of(from, input).spec() instanceof DerivedTable table
-            ? table.rowAge()
-            : Optional.empty();
+        input.spec() instanceof DerivedTable table ? table.rowAge() : Optional.empty();
     boolean sameGeneration =
         served.sources().stream().anyMatch(old -> isSame(old, source))
-            && inputs
-                .get(from)
-                .equals(TableGeneration.of(servingNames.definition(), serving).inputs().get(from));
-    return new TableHistory(source.name(), input.applied().toEpochMilli(), rowAge)
+            && inputs.get(from).equals(serving.inputs().get(from));
+    return new TableHistory(source.name(), input.stored().getAppliedMs(), rowAge)
         .loss(clock.millis(), keptMs(historyLifetime(source, spec, served)), sameGeneration);
   }
 
@@ -199,17 +181,15 @@ final class LostEvents {
 
   /** A topic that was created after a recovery shows no loss itself. */
   private Optional<String> inheritedLoss(EventSource source, Optional<Duration> lifetime) {
-    return serving.applied().toEpochMilli() > keptMs(lifetime) && inherits(servingNames)
+    return serving.stored().getAppliedMs() > keptMs(lifetime)
+            && SignalDecisions.inherits(serving, context)
         ? Optional.of("the source " + source.name() + " lacks the events from before a recovery")
         : Optional.empty();
   }
 
   private Optional<String> inputLoss(DefinitionName input, Optional<Duration> lifetime) {
     int number = inputs.get(input);
-    return TableGeneration.of(servingNames.definition(), serving)
-                .inputs()
-                .getOrDefault(input, number)
-            == number
+    return serving.inputs().getOrDefault(input, number) == number
         ? Optional.empty()
         : incompleteInheritance(input, number, lifetime);
   }
@@ -217,9 +197,8 @@ final class LostEvents {
   /** A signal cannot inherit what it had deleted, but its readers may still have results of it. */
   private Optional<String> incompleteInheritance(
       DefinitionName signal, int number, Optional<Duration> lifetime) {
-    var generation = TableGeneration.fetch(context.client().definitions(), signal, number);
-    if (!signal.kind().equals(SignalSpec.NAME)
-        || !inherits(new SignalNames(context.clusterName(), signal, number))) {
+    var generation = context.generation(signal, number);
+    if (!signal.kind().equals(SignalSpec.NAME) || !SignalDecisions.inherits(generation, context)) {
       return generation.inputs().entrySet().stream()
           .flatMap(one -> incompleteInheritance(one.getKey(), one.getValue(), lifetime).stream())
           .findFirst();
@@ -236,10 +215,6 @@ final class LostEvents {
         : Optional.empty();
   }
 
-  private boolean inherits(SignalNames names) {
-    return Inheritance.of(names, topics, context.kafka()).inherits();
-  }
-
   /** Events up to this time have no part in a result any more. */
   private long keptMs(Optional<Duration> lifetime) {
     return lifetime.map(age -> clock.millis() - age.toMillis()).orElse(Long.MIN_VALUE);
@@ -247,7 +222,6 @@ final class LostEvents {
 
   private Optional<String> topicLoss(EventSpec spec, EventSource source) {
     String topic = servingNames.events(source, inputs);
-    EventSpec served = (EventSpec) Definitions.readStored(serving.yaml(), kind);
     if (isAdded(source, spec, served)) {
       return Optional.empty();
     }
@@ -256,7 +230,7 @@ final class LostEvents {
     if (needed.areDeleted(topic, keptMs, hasTopics)) {
       return Optional.of("the topic " + topic + " has lost its oldest events");
     }
-    Optional<String> uncopied = copyLoss(source, served, keptMs);
+    Optional<String> uncopied = copyLoss(source, keptMs);
     if (uncopied.isPresent()) {
       return uncopied;
     }
@@ -289,7 +263,7 @@ final class LostEvents {
   }
 
   /** Results that were computed from the same copy, without a history, have no other event. */
-  private Optional<String> copyLoss(EventSource source, EventSpec served, long keptMs) {
+  private Optional<String> copyLoss(EventSource source, long keptMs) {
     if (source.copied().isEmpty()
         || served.sources().stream()
             .anyMatch(old -> isSame(old, source) && old.history().isEmpty())) {
@@ -383,7 +357,7 @@ final class LostEvents {
 
   /** Whether a signal deletes results that others were made of. */
   private boolean keepsSome(DefinitionName input) {
-    var from = TableGeneration.fetch(context.client().definitions(), input, inputs.get(input));
+    var from = context.generation(input, inputs.get(input));
     return !from.building() && from.spec() instanceof SignalSpec signal && signal.count() > 0;
   }
 

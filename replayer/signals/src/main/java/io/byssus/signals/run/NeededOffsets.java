@@ -1,6 +1,6 @@
 package io.byssus.signals.run;
 
-import io.byssus.replayer.OffsetBackup;
+import io.byssus.engine.OffsetBackup;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.remote.CopyStarts;

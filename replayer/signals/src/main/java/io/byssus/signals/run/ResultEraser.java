@@ -59,6 +59,7 @@ final class ResultEraser implements AutoCloseable {
   private volatile long done;
 
   private volatile Retraction retraction = Retraction.NONE;
+  private volatile boolean inherits;
 
   ResultEraser(
       SignalNames names, SignalPlan plan, ReplayerContext context, ForgottenUsers forgotten) {
@@ -74,9 +75,10 @@ final class ResultEraser implements AutoCloseable {
             .build(this::erase);
   }
 
-  /** Sets the generation's retraction. Call it before {@link #reached}. */
-  void use(Retraction decided) {
-    retraction = decided;
+  /** Sets the generation's decisions. Call it before {@link #reached}. */
+  void use(SignalDecisions decided) {
+    retraction = decided.retraction();
+    inherits = decided.inheritance().inherits();
   }
 
   /** Reports the application's time. The thread starts only if a user was ever forgotten. */
@@ -116,8 +118,7 @@ final class ResultEraser implements AutoCloseable {
       if (due.isEmpty()) {
         return;
       }
-      if (!topics.committed(names.application()).isEmpty()
-          || Inheritance.of(names, topics, context.kafka()).inherits()) {
+      if (!topics.committed(names.application()).isEmpty() || inherits) {
         try (var producer = context.kafka().producer(names.forgetGroup(), Map.of())) {
           notifyTasks(due, producer);
           // With 'by', an Aggregate's keys are not users, and its tasks delete their items.

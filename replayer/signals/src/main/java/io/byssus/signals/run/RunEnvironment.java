@@ -1,8 +1,8 @@
 package io.byssus.signals.run;
 
 import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.engine.streams.StreamsSettings;
 import io.byssus.model.Formats;
-import io.byssus.replayer.streams.StreamsSettings;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.forget.ForgottenUsers;
 import io.byssus.signals.spec.EventSpec;

@@ -1,8 +1,8 @@
 package io.byssus.signals.run;
 
+import io.byssus.engine.streams.RecordGate;
 import io.byssus.events.RegistryDecoder;
 import io.byssus.events.RegistryUnavailableException;
-import io.byssus.replayer.streams.RecordGate;
 import io.byssus.signals.topology.SignalPlan;
 import java.time.Clock;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.byssus.signals.run;
 
-import io.byssus.replayer.streams.StreamsSettings;
+import io.byssus.engine.streams.StreamsSettings;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
 import java.io.IOException;

@@ -11,9 +11,10 @@ import io.byssus.signals.epochs.OwnerLoop;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.SegmentSpec;
 import io.byssus.signals.topology.SignalPlan;
-import io.byssus.tables.SourceDatabases;
 import io.byssus.tables.cuts.CutInput;
 import io.byssus.tables.cuts.CutInputs;
+import io.byssus.tables.flow.FlowContext;
+import io.byssus.tables.plan.GenerationPlan;
 import java.util.List;
 import java.util.Optional;
 
@@ -33,17 +34,14 @@ final class SignalEpochs implements AutoCloseable {
     this.context = context;
   }
 
-  /** Returns whether the generation is gated; see {@link AtomicityDecider#decide}. */
-  boolean decide(Topics topics, SourceDatabases databases) {
-    var decider = new AtomicityDecider(generation, databases, topics, context);
-    AtomicityDecider.Decision decision = decider.decide(names);
-    if (decision.isGated()) {
-      inputs = decider.inputs();
+  /** Takes the generation's plan. Blocks if it is gated. */
+  void use(GenerationPlan plan, FlowContext flow) {
+    if (plan.marks()) {
+      inputs = AtomicityDecider.inputs(generation, flow);
       guarantee = Optional.of(CutInputs.transactional(inputs));
     } else if (!((EventSpec) generation.spec()).tables().isEmpty()) {
-      guarantee = Optional.of(CutInputs.guarantee(decision.atomicity(), decision.weakness()));
+      guarantee = Optional.of(plan.atomicity().guarantee(plan.weakness()));
     }
-    return decision.isGated();
   }
 
   /** Starts the loop of a gated plan, whose topics exist, unless it runs already. */

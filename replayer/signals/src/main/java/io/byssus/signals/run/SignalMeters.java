@@ -1,11 +1,11 @@
 package io.byssus.signals.run;
 
 import io.byssus.definitions.family.ReplayerContext;
-import io.byssus.replayer.OffsetBackup;
-import io.byssus.replayer.streams.StreamsLoop;
+import io.byssus.engine.OffsetBackup;
+import io.byssus.engine.feed.ResultSink;
+import io.byssus.engine.streams.StreamsLoop;
 import io.byssus.runtime.Meters;
 import io.byssus.signals.topology.EventCounts;
-import io.byssus.sinks.ResultSink;
 import io.byssus.tables.TopicClock;
 import java.time.Clock;
 import java.util.function.BooleanSupplier;

@@ -1,6 +1,7 @@
 package io.byssus.signals.run;
 
 import io.byssus.definitions.DefinitionName;
+import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.signals.spec.AggregateSpec;
 import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.EventSpec;
@@ -12,7 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /**
  * What everything is called that belongs to one generation.
@@ -22,6 +22,10 @@ import java.util.stream.Stream;
  * @param generation its number, which no other generation has
  */
 record SignalNames(String cluster, DefinitionName definition, int generation) {
+  static SignalNames of(RunnableGeneration generation, String cluster) {
+    return new SignalNames(cluster, generation.definition(), generation.number());
+  }
+
   /** The application of Kafka Streams, and its group; all of its topics begin so. */
   String application() {
     return cluster + ".signals." + definition.name() + "." + number();
@@ -70,19 +74,9 @@ record SignalNames(String cluster, DefinitionName definition, int generation) {
     return topics().topic(tables().get(0));
   }
 
-  /** The topic of the {@link Inheritance}, and the group that copies the inherited results. */
+  /** The group that copies inherited results, and the topic whose partition assigns that work. */
   String inheritance() {
     return application() + ".inheritance";
-  }
-
-  /** The topic of the {@link RetractionDecider}. */
-  String retraction() {
-    return application() + ".retraction";
-  }
-
-  /** The topic of the {@link AtomicityDecider}. */
-  String atomicity() {
-    return application() + ".atomicity";
   }
 
   /** The topic of the table that other definitions read. */
@@ -175,13 +169,6 @@ record SignalNames(String cluster, DefinitionName definition, int generation) {
       }
     }
     return histories;
-  }
-
-  /** The groups that copy the {@link #histories}. */
-  List<String> historyGroups(EventSpec spec) {
-    return histories(spec).values().stream()
-        .flatMap(topic -> spec.readsS3() ? LakeHistory.groups(topic) : Stream.of(topic))
-        .toList();
   }
 
   /** The repartition topic, if the generation keeps events. */

@@ -6,27 +6,30 @@ import io.byssus.definitions.family.NextWork;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.definitions.family.WorkTopics;
+import io.byssus.engine.OffsetBackup;
+import io.byssus.engine.PlanAgreement;
+import io.byssus.engine.feed.ResultSink;
+import io.byssus.engine.feed.ResultTopics;
+import io.byssus.engine.streams.BackupClients;
+import io.byssus.engine.streams.ExtraThreads;
+import io.byssus.engine.streams.RecordGate;
+import io.byssus.engine.streams.StreamsLoop;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.definitions.v1.PartStatus.Role;
 import io.byssus.proto.internal.v1.GenerationReport;
-import io.byssus.replayer.OffsetBackup;
-import io.byssus.replayer.streams.BackupClients;
-import io.byssus.replayer.streams.ExtraThreads;
-import io.byssus.replayer.streams.RecordGate;
-import io.byssus.replayer.streams.StreamsLoop;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.epochs.OwnerLoop;
 import io.byssus.signals.events.EventPlugins;
 import io.byssus.signals.forget.ForgottenUsers;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.topology.EventCounts;
-import io.byssus.signals.topology.Retraction;
 import io.byssus.signals.topology.SignalPlan;
 import io.byssus.signals.topology.SignalTopology;
-import io.byssus.sinks.ResultSink;
-import io.byssus.sinks.ResultTopics;
 import io.byssus.tables.TopicClock;
 import io.byssus.tables.flow.FlowContext;
+import io.byssus.tables.flow.TableFlow;
+import io.byssus.tables.plan.GenerationPlan;
+import io.byssus.tables.plan.InputTypes;
 import io.byssus.tables.types.StoredTypes;
 import java.time.Clock;
 import java.time.Duration;
@@ -35,6 +38,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -61,6 +65,9 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
   private final RunEnvironment environment;
   private final ResultEraser eraser;
   private final SchemaPrefetch schemas;
+  private final RunnableGeneration generation;
+  private final PlanAgreement plans;
+  private final InputTypes inputTypes;
   private final SignalTypes types;
   private final SignalEpochs epochs;
   private final FirstLoadCheck firstLoad;
@@ -70,10 +77,8 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
   private final SignalMeters meters;
   private final Topics clockTopics;
 
-  /** Has the generation's retraction once that is decided. */
+  /** Has the generation's retraction and gate once its plan is known. */
   private volatile SignalPlan plan;
-
-  private volatile Optional<String> retractionWarning = Optional.empty();
 
   /** Not empty while history files or inherited results are copied. */
   private volatile String progress = "";
@@ -102,7 +107,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
     this.forgotten = forgotten;
     this.threads = threads;
     this.inputs = generation.inputs();
-    this.names = names(generation, context);
+    this.names = SignalNames.of(generation, context.clusterName());
     this.plan =
         new SignalPlan(
             spec,
@@ -118,7 +123,10 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
     environment.use(spec);
     this.eraser = new ResultEraser(names, plan, context, forgotten);
     this.schemas = new SchemaPrefetch(plan);
-    this.types = new SignalTypes(generation, context, counts::all);
+    this.generation = generation;
+    this.plans = new PlanAgreement(generation, context);
+    this.inputTypes = new InputTypes(generation, context);
+    this.types = new SignalTypes(generation, inputTypes, counts::all);
     this.epochs = new SignalEpochs(generation, names, context);
     this.firstLoad = new FirstLoadCheck(names, inputs, context);
     this.unassigned = new UnassignedRows(names, spec, context.client());
@@ -147,34 +155,18 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
     return run;
   }
 
-  /** Removes the generation's topics, groups and namespaces. */
-  public static void remove(RunnableGeneration generation, ReplayerContext context) {
-    SignalSetup.remove(names(generation, context), (EventSpec) generation.spec(), context);
-  }
-
-  private static SignalNames names(RunnableGeneration generation, ReplayerContext context) {
-    return new SignalNames(context.clusterName(), generation.definition(), generation.number());
-  }
-
   @Override
   public KafkaStreams prepare(Topics opened, Properties settings) throws InterruptedException {
     // Reads stay marked until partitions are assigned, and on a replayer that gets none.
     backup.loadWarnings();
-    Retraction retraction =
-        new RetractionDecider(opened, context).decide(names, plan.spec(), inputs);
-    plan = plan.with(retraction);
-    eraser.use(retraction);
-    retractionWarning = RetractionDecider.warning(plan.spec(), retraction);
     new SignalSetup(names, plan, context, opened).checkSources();
-    Optional<StoredTypes> agreed = types.agree();
-    plan = plan.gated(epochs.decide(opened, types.databases()));
+    Optional<StoredTypes> agreed = agree(opened);
     var setup = new SignalSetup(names, plan, context, opened);
-    inheritance = new InheritanceDecider(opened, context, CLOCK).decide(names, plan.spec(), inputs);
     var needed = new NeededOffsets(opened, context.kafka(), names);
     if (!inheritance.inherits()) {
       setup.recordStart(needed);
     }
-    results = setup.prepareTopics();
+    results = setup.prepareTopics(resources());
     try {
       if (inheritance.inherits()) {
         String copying = "copying the results of generation " + inheritance.from() + ": ";
@@ -207,6 +199,24 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
         .newStreams(SignalTopology.of(plan.with(agreed), environment, counts), settings);
   }
 
+  /** Passes the generation's plan to the parts of this run, and returns its types. */
+  private Optional<StoredTypes> agree(Topics opened) {
+    var flow = FlowContext.of(context, opened);
+    GenerationPlan agreed =
+        plans.agree(opened, new SignalPlanner(generation, inputTypes, flow)::plan);
+    var decisions = SignalDecisions.of(agreed);
+    plan = plan.with(decisions.retraction()).gated(agreed.marks());
+    inheritance = decisions.inheritance();
+    eraser.use(decisions);
+    types.use(agreed.types());
+    epochs.use(agreed, flow);
+    return agreed.types();
+  }
+
+  private SignalResources resources() {
+    return new SignalResources(names, plan, inputs);
+  }
+
   private long time(int partition) {
     // The clock of a gated generation ends at the partitions of its input.
     return clock
@@ -232,9 +242,13 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
         clock = Optional.empty();
         var flow = FlowContext.of(context, clockTopics);
         clock =
-            new SignalStages(flow)
-                .withInputs(names, plan.spec(), plan.retraction(), inputs)
-                .map(stages -> SignalClock.of(flow, CLOCK, stages));
+            TableFlow.upstream(inputs, flow)
+                .map(
+                    before ->
+                        Stream.concat(
+                            before.stream(),
+                            resources().computing(clockTopics::partitions).stream()))
+                .map(stages -> SignalClock.of(flow, CLOCK, stages.toList()));
       }
       loading = !sink.ready();
       if (clock.isPresent() && step(clock.get().time()) && !markedComplete && loading) {
@@ -321,20 +335,13 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
         .forEach(events::addWarnings);
     eraser.warning().ifPresent(events::addWarnings);
     inheritance.warning(CLOCK.millis()).ifPresent(events::addWarnings);
-    retractionWarning.ifPresent(events::addWarnings);
-    if (counts.deadLetters() > 0) {
-      events.addWarnings(
-          counts.deadLetters()
-              + (counts.deadLetters() == 1 ? " event" : " events")
-              + " could not be read; 'byssus dead-letters %s/%s' lists those that remain"
-                  .formatted(names.definition().kind(), names.definition().name())
-              + "; most recent error: "
-              + counts.lastProblem());
-    }
+    clock.flatMap(known -> plan.retraction().warning(plan.spec())).ifPresent(events::addWarnings);
+    counts.warning(names.definition()).ifPresent(events::addWarnings);
     GenerationReport.Builder report = GenerationReport.newBuilder();
     new LostInput(plan.spec(), backup.losses()).addTo(report, events, CLOCK.millis());
     unassigned.addTo(report);
-    types.addTo(report, events);
+    plans.addTo(report);
+    types.addTo(events);
     epochs.addTo(report, events);
     report.addParts(events).addAllParts(sink.parts()).setReady(sink.ready());
     names
@@ -350,20 +357,17 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
 
   @Override
   public Optional<WorkTopics> workTopics(Topics any) {
-    // The clock begins after the retraction is decided, on which the topology depends.
+    // The clock begins after the plan is known, on which the topology depends.
     return clock
-        .map(known -> SignalStages.workTopics(names, plan))
+        .map(known -> resources().workTopics())
         .map(work -> epochs.loop().map(owner -> owner.addTo(work)).orElse(work));
   }
 
   @Override
   public NextWork nextWork(Topics opened) {
     forgotten.refresh(Duration.ZERO, context.kafka(), opened, context.clusterName());
-    boolean hasState =
-        SignalTopology.keepsEvents(plan.spec(), plan.retraction())
-            || SignalTopology.tracksRows(plan.spec());
     NextWork own =
-        (hasState ? loop.nextWork(opened) : NextWork.NONE)
+        (resources().hasState() ? loop.nextWork(opened) : NextWork.NONE)
             // A sleeping generation keeps its last report.
             .and(NextWork.nowIf(!unassigned.read()))
             .and(new LostInput(plan.spec(), backup.losses()).nextWork(CLOCK.millis()));

@@ -2,27 +2,18 @@ package io.byssus.signals.run;
 
 import io.byssus.definitions.CopiedTopic;
 import io.byssus.definitions.family.ReplayerContext;
-import io.byssus.replayer.OffsetBackup;
-import io.byssus.replayer.streams.StreamsRemoval;
-import io.byssus.replayer.streams.StreamsSettings;
+import io.byssus.engine.OffsetBackup;
+import io.byssus.engine.streams.StreamsSettings;
 import io.byssus.runtime.kafka.TopicReader;
-import io.byssus.runtime.kafka.TopicSpec;
 import io.byssus.runtime.kafka.Topics;
-import io.byssus.signals.epochs.Draft;
-import io.byssus.signals.epochs.EpochPlan;
 import io.byssus.signals.events.HistoryFolder;
 import io.byssus.signals.forget.ForgottenUsers;
 import io.byssus.signals.remote.CopyStarts;
-import io.byssus.signals.spec.AggregateSpec;
 import io.byssus.signals.spec.EventSource;
-import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.topology.SignalPlan;
 import io.byssus.signals.topology.SignalTopology;
-import io.byssus.sinks.ResultTopics;
 import io.byssus.tables.ControlRecords;
 import io.byssus.tables.TableGeneration;
-import io.byssus.tables.cuts.Mark;
-import io.byssus.tables.flow.DueTimes;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -93,32 +84,8 @@ record SignalSetup(SignalNames names, SignalPlan plan, ReplayerContext context, 
   }
 
   /** Creates the generation's topics, and returns the partitions of its results. */
-  List<TopicPartition> prepareTopics() {
-    List<TopicSpec> wanted = new ArrayList<>();
-    wanted.add(OffsetBackup.topic(names.application()));
-    if (SignalTopology.keepsEvents(plan.spec(), plan.retraction())
-        || SignalTopology.tracksRows(plan.spec())) {
-      wanted.add(DueTimes.spec(names.application()));
-    }
-    if (plan.gated()) {
-      // Readers of the results conclude from the topic of marks that the generation is gated.
-      wanted.add(Mark.topic(names.topics()));
-      wanted.add(Draft.spec(names.application(), plan.spec().partitions()));
-      topics.create(List.copyOf(wanted));
-      wanted.clear();
-    }
-    Map<String, String> settings =
-        ResultTopics.settings(plan.spec().lifetime(plan.spec().events().get(0)));
-    // An Aggregate's rows do not expire; only its items do.
-    String lasting = plan.spec() instanceof AggregateSpec ? names.results() : "";
-    for (String table : plan.tables()) {
-      wanted.add(
-          new TopicSpec(
-              table,
-              plan.spec().partitions(),
-              table.equals(lasting) ? ResultTopics.SETTINGS : settings));
-    }
-    Map<String, List<TopicPartition>> created = topics.create(wanted);
+  List<TopicPartition> prepareTopics(SignalResources resources) {
+    Map<String, List<TopicPartition>> created = topics.create(resources.topics());
     return plan.tables().stream().flatMap(table -> created.get(table).stream()).toList();
   }
 
@@ -219,7 +186,7 @@ record SignalSetup(SignalNames names, SignalPlan plan, ReplayerContext context, 
    */
   void inherit(int from, OffsetBackup backup, ForgottenUsers forgotten, LongConsumer copied)
       throws InterruptedException {
-    List<TopicPartition> work = Topics.partitions(names.inheritance(), 1);
+    List<TopicPartition> work = topics.create(names.inheritance(), 1, Map.of());
     // The other two conditions outlast the offset that records the end of the copy.
     if (SharedCopy.isDone(topics, work) || !backup.isEmpty(names.application()) || isBuilt()) {
       return;
@@ -235,24 +202,9 @@ record SignalSetup(SignalNames names, SignalPlan plan, ReplayerContext context, 
     }
   }
 
-  /** Removes the generation's topics, groups and namespaces. */
-  static void remove(SignalNames names, EventSpec spec, ReplayerContext context) {
-    List<String> groups =
-        new ArrayList<>(List.of(names.application(), names.sinkGroup(), names.forgetGroup()));
-    groups.addAll(List.of(names.inheritance(), EpochPlan.group(names.application())));
-    groups.addAll(names.historyGroups(spec));
-    StreamsRemoval.remove(
-        context,
-        names.application(),
-        groups,
-        names.namespaces(spec).values(),
-        SignalTopology.internalTopics(spec));
-  }
-
   /** A built generation has all of its history, and its files may have been deleted since. */
   private boolean isBuilt() {
-    return !TableGeneration.fetch(
-            context.client().definitions(), names.definition(), names.generation())
+    return !TableGeneration.fetch(context.controlPlane(), names.definition(), names.generation())
         .building();
   }
 }

@@ -1,34 +1,25 @@
 package io.byssus.signals.run;
 
-import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.proto.definitions.v1.PartStatus;
-import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.signals.spec.AggregateSpec;
-import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.EventSpec;
-import io.byssus.signals.spec.SpecColumns;
-import io.byssus.signals.spec.SpecTypes;
 import io.byssus.signals.spec.TypeWarnings;
-import io.byssus.tables.SourceDatabases;
 import io.byssus.tables.TableInput;
-import io.byssus.tables.types.FieldUses;
+import io.byssus.tables.plan.InputTypes;
 import io.byssus.tables.types.StoredTypes;
-import io.byssus.tables.types.TableType;
-import io.byssus.tables.types.TypeAgreement;
 import io.byssus.tables.types.Values;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Determines the types of a generation, and finds out where a rebuild would compute other results.
- * It owns a thread for that, because a database can take a minute to respond.
+ * Warns where a rebuild with the current types would compute other results. It owns a thread for
+ * that, because a database can take a minute to respond.
  */
 final class SignalTypes implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(SignalTypes.class);
@@ -37,7 +28,7 @@ final class SignalTypes implements AutoCloseable {
       "To rebuild it, apply a changed definition, for example with an expression in parentheses";
 
   private final EventSpec spec;
-  private final TypeAgreement agreement;
+  private final InputTypes inputs;
   private final LongSupplier events;
   private final ServiceLoop checks;
   private boolean started;
@@ -47,38 +38,24 @@ final class SignalTypes implements AutoCloseable {
   private volatile List<String> schemaWarnings = List.of();
 
   /** Starts nothing yet; {@code events} counts those that this process has read. */
-  SignalTypes(RunnableGeneration generation, ReplayerContext context, LongSupplier events) {
+  SignalTypes(RunnableGeneration generation, InputTypes inputs, LongSupplier events) {
     this.events = events;
     this.checks =
         ServiceLoop.named("types-" + generation.definition().name())
             .interval(CHECK_INTERVAL)
             .build(this::check);
     this.spec = (EventSpec) generation.spec();
-    this.agreement = new TypeAgreement(generation, context);
+    this.inputs = inputs;
   }
 
-  SourceDatabases databases() {
-    return agreement.databases();
-  }
-
-  /** See {@link TypeAgreement#agree}. */
-  Optional<StoredTypes> agree() {
-    types = agreement.agree(this::propose);
+  /** Takes the types of the generation's plan, and starts the checks. */
+  void use(Optional<StoredTypes> planned) {
+    types = planned;
     String key = spec instanceof AggregateSpec ? "the group key" : "the user";
     keyWarning =
         types.flatMap(known -> Values.collationWarning(key, known.results().firstKey())).stream()
             .toList();
     startChecks();
-    return types;
-  }
-
-  private StoredTypes propose() {
-    Map<String, TableType> current = agreement.current(spec.inputTables());
-    for (EventSource source : spec.sources()) {
-      var uses = FieldUses.of(SpecColumns.uses(spec, source));
-      source.input().ifPresent(table -> agreement.requireFormer(table, uses, current));
-    }
-    return SpecTypes.derive(spec, current);
   }
 
   private synchronized void startChecks() {
@@ -99,7 +76,7 @@ final class SignalTypes implements AutoCloseable {
       List<TableInput> captured =
           spec.inputTables().stream().filter(table -> !table.isDerived()).distinct().toList();
       schemaWarnings =
-          TypeWarnings.of(spec, types, agreement.current(captured)).stream()
+          TypeWarnings.of(spec, types, inputs.current(captured)).stream()
               .map(warning -> warning + REBUILD)
               .toList();
       checkedEvents = read;
@@ -109,8 +86,7 @@ final class SignalTypes implements AutoCloseable {
     }
   }
 
-  void addTo(GenerationReport.Builder report, PartStatus.Builder part) {
-    agreement.addTo(report);
+  void addTo(PartStatus.Builder part) {
     part.addAllWarnings(keyWarning).addAllWarnings(schemaWarnings);
   }
 

@@ -1,6 +1,6 @@
 package io.byssus.signals.run;
 
-import io.byssus.sinks.ResultTopics;
+import io.byssus.engine.feed.ResultTopics;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

@@ -58,11 +58,11 @@ final class GenerationSpecs<T extends EventSpec> {
         .flatMap(definition -> definition.getGenerationsList().stream())
         .filter(generation -> generation.getNumber() == number)
         .findFirst()
-        .map(generation -> TableGeneration.of(new DefinitionName(kind.name(), name), generation))
+        .map(generation -> new TableGeneration(new DefinitionName(kind.name(), name), generation))
         .map(
             found ->
                 SpecTypes.apply(
-                    Definitions.readStored(found.yaml(), kind), StoredTypes.of(found.types())))
+                    Definitions.readStored(found.yaml(), kind), StoredTypes.of(found.stored())))
         .orElseThrow(
             () ->
                 new ByssusException(

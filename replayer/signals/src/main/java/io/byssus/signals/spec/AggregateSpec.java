@@ -5,7 +5,7 @@ import io.byssus.definitions.Needs;
 import io.byssus.expressions.ValueType;
 import io.byssus.runtime.config.Section;
 import io.byssus.tables.TableInput;
-import io.byssus.tables.cuts.Atomicity;
+import io.byssus.tables.plan.Atomicity;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

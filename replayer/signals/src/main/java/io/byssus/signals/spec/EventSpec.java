@@ -4,7 +4,7 @@ import io.byssus.definitions.Needs;
 import io.byssus.definitions.ReadsTopics;
 import io.byssus.tables.DerivedTable;
 import io.byssus.tables.TableInput;
-import io.byssus.tables.cuts.Atomicity;
+import io.byssus.tables.plan.Atomicity;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

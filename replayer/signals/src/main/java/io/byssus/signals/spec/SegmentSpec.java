@@ -3,7 +3,7 @@ package io.byssus.signals.spec;
 import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.Needs;
 import io.byssus.runtime.config.Section;
-import io.byssus.tables.cuts.Atomicity;
+import io.byssus.tables.plan.Atomicity;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

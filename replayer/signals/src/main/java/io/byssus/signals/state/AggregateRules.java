@@ -2,8 +2,8 @@ package io.byssus.signals.state;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.byssus.engine.streams.Keys;
 import io.byssus.model.XxHash64;
-import io.byssus.replayer.streams.Keys;
 import io.byssus.signals.spec.AggregateSpec;
 import io.byssus.signals.state.ItemWindows.Item;
 import io.byssus.signals.state.Section.Entry;

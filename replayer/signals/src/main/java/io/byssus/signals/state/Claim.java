@@ -1,7 +1,7 @@
 package io.byssus.signals.state;
 
 import com.google.protobuf.ByteString;
-import io.byssus.replayer.streams.Encoder;
+import io.byssus.engine.streams.Encoder;
 import java.nio.ByteBuffer;
 
 /**

@@ -1,7 +1,7 @@
 package io.byssus.signals.state;
 
-import io.byssus.replayer.streams.Encoder;
-import io.byssus.replayer.streams.Keys;
+import io.byssus.engine.streams.Encoder;
+import io.byssus.engine.streams.Keys;
 import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.state.Section.Entry;

@@ -1,6 +1,6 @@
 package io.byssus.signals.state;
 
-import io.byssus.replayer.streams.Encoder;
+import io.byssus.engine.streams.Encoder;
 import java.nio.ByteBuffer;
 
 /**

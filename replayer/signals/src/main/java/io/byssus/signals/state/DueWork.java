@@ -1,9 +1,9 @@
 package io.byssus.signals.state;
 
 import com.google.protobuf.ByteString;
-import io.byssus.replayer.streams.Keys;
-import io.byssus.replayer.streams.Timers;
-import io.byssus.replayer.streams.Timers.Timer;
+import io.byssus.engine.streams.Keys;
+import io.byssus.engine.streams.Timers;
+import io.byssus.engine.streams.Timers.Timer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

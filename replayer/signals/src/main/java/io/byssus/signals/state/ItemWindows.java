@@ -2,8 +2,8 @@ package io.byssus.signals.state;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.byssus.replayer.streams.Encoder;
-import io.byssus.replayer.streams.Keys;
+import io.byssus.engine.streams.Encoder;
+import io.byssus.engine.streams.Keys;
 import io.byssus.signals.spec.AggregateSpec;
 import io.byssus.signals.spec.SessionValue;
 import io.byssus.signals.state.AggregateRules.Rule;

@@ -2,13 +2,13 @@ package io.byssus.signals.state;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.byssus.engine.streams.Encoder;
+import io.byssus.engine.streams.Keys;
 import io.byssus.expressions.CelExpression;
 import io.byssus.expressions.ErrorValueException;
 import io.byssus.expressions.JsonValues;
 import io.byssus.model.Limits;
 import io.byssus.model.XxHash64;
-import io.byssus.replayer.streams.Encoder;
-import io.byssus.replayer.streams.Keys;
 import io.byssus.signals.spec.SignalJoin;
 import io.byssus.signals.spec.SignalKey;
 import io.byssus.signals.spec.SignalSpec;

@@ -1,6 +1,6 @@
 package io.byssus.signals.state;
 
-import io.byssus.replayer.streams.Keys;
+import io.byssus.engine.streams.Keys;
 import io.byssus.signals.state.Section.Entry;
 
 /** Stores, finds and expires the events that a join has read from its joined source. */

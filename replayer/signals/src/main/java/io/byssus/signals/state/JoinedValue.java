@@ -2,13 +2,13 @@ package io.byssus.signals.state;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.byssus.engine.streams.Keys;
 import io.byssus.expressions.CelExpression;
 import io.byssus.expressions.CostBudget;
 import io.byssus.expressions.JsonValues;
 import io.byssus.expressions.LongListExpression;
 import io.byssus.expressions.ValueType;
 import io.byssus.model.ErrorValue;
-import io.byssus.replayer.streams.Keys;
 import io.byssus.signals.spec.SignalSpec;
 import io.byssus.signals.spec.SourceExpression;
 import io.byssus.signals.spec.SpecTypes;

@@ -3,7 +3,7 @@ package io.byssus.signals.state;
 import com.google.common.collect.AbstractIterator;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.PeekingIterator;
-import io.byssus.replayer.streams.Keys;
+import io.byssus.engine.streams.Keys;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.byssus.signals.state;
 
+import io.byssus.engine.streams.Keys;
+import io.byssus.engine.streams.SortedStore;
+import io.byssus.engine.streams.Timers;
 import io.byssus.model.XxHash64;
-import io.byssus.replayer.streams.Keys;
-import io.byssus.replayer.streams.SortedStore;
-import io.byssus.replayer.streams.Timers;
 import io.byssus.signals.spec.SignalKey;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;

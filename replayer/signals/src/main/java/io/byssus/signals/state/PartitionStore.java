@@ -1,8 +1,8 @@
 package io.byssus.signals.state;
 
 import com.google.common.cache.CacheBuilder;
-import io.byssus.replayer.streams.Keys;
-import io.byssus.replayer.streams.SortedStore;
+import io.byssus.engine.streams.Keys;
+import io.byssus.engine.streams.SortedStore;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;

@@ -3,10 +3,10 @@ package io.byssus.signals.state;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
-import io.byssus.replayer.streams.Encoder;
-import io.byssus.replayer.streams.Keys;
-import io.byssus.replayer.streams.SortedStore;
-import io.byssus.replayer.streams.Timers;
+import io.byssus.engine.streams.Encoder;
+import io.byssus.engine.streams.Keys;
+import io.byssus.engine.streams.SortedStore;
+import io.byssus.engine.streams.Timers;
 import io.byssus.signals.forget.ForgottenUsers.Request;
 import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.EventSpec;

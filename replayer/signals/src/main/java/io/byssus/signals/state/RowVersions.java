@@ -3,7 +3,7 @@ package io.byssus.signals.state;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
-import io.byssus.replayer.streams.Keys;
+import io.byssus.engine.streams.Keys;
 import io.byssus.signals.state.Section.Entry;
 import java.util.ArrayList;
 import java.util.Arrays;

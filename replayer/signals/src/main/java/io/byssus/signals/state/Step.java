@@ -1,6 +1,6 @@
 package io.byssus.signals.state;
 
-import io.byssus.replayer.streams.Timers;
+import io.byssus.engine.streams.Timers;
 import io.byssus.signals.spec.SignalKey;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -2,7 +2,7 @@ package io.byssus.signals.state;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.byssus.replayer.streams.Keys;
+import io.byssus.engine.streams.Keys;
 import io.byssus.signals.spec.SessionSpec;
 import io.byssus.signals.spec.SessionValue;
 import io.byssus.signals.spec.SignalKey;

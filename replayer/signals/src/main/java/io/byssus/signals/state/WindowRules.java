@@ -1,6 +1,6 @@
 package io.byssus.signals.state;
 
-import io.byssus.replayer.streams.Keys;
+import io.byssus.engine.streams.Keys;
 import io.byssus.signals.spec.SessionSpec;
 import io.byssus.signals.spec.Windows;
 import io.byssus.signals.state.Section.Entry;

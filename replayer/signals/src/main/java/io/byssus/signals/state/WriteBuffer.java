@@ -1,6 +1,6 @@
 package io.byssus.signals.state;
 
-import io.byssus.replayer.streams.Keys;
+import io.byssus.engine.streams.Keys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;

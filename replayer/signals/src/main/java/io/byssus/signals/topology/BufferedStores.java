@@ -1,6 +1,6 @@
 package io.byssus.signals.topology;
 
-import io.byssus.replayer.streams.CommitHook;
+import io.byssus.engine.streams.CommitHook;
 import io.byssus.signals.state.PartitionStore;
 import java.util.ArrayList;
 import java.util.List;

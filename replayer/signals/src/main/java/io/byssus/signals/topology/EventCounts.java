@@ -1,5 +1,7 @@
 package io.byssus.signals.topology;
 
+import io.byssus.definitions.DefinitionName;
+import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 
 /** How many events a topology has seen, in this process. Thread-safe. */
@@ -30,5 +32,20 @@ public final class EventCounts {
   /** Why the last of them did; empty: there was none. */
   public String lastProblem() {
     return lastProblem;
+  }
+
+  /** The warning about the dead letters of a definition, if it has any. */
+  public Optional<String> warning(DefinitionName definition) {
+    long letters = deadLetters();
+    return letters == 0
+        ? Optional.empty()
+        : Optional.of(
+            "%d %s could not be read; 'byssus dead-letters %s/%s' lists those that remain; most recent error: %s"
+                .formatted(
+                    letters,
+                    letters == 1 ? "event" : "events",
+                    definition.kind(),
+                    definition.name(),
+                    lastProblem()));
   }
 }

@@ -1,6 +1,7 @@
 package io.byssus.signals.topology;
 
 import io.byssus.definitions.CopiedTopic;
+import io.byssus.engine.tracking.Envelope;
 import io.byssus.events.RegistryUnavailableException;
 import io.byssus.signals.spec.AggregateSpec;
 import io.byssus.signals.spec.EventSource;
@@ -8,7 +9,6 @@ import io.byssus.signals.spec.SpecColumns;
 import io.byssus.signals.spec.TableSource;
 import io.byssus.signals.state.Commit;
 import io.byssus.signals.state.Environment;
-import io.byssus.sinks.tracking.Envelope;
 import io.byssus.tables.ComputedTime;
 import io.byssus.tables.MissingColumns;
 import java.nio.charset.StandardCharsets;

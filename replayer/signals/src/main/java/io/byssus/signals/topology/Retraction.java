@@ -3,6 +3,7 @@ package io.byssus.signals.topology;
 import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.TableSource;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -43,6 +44,16 @@ public record Retraction(boolean enabled, Set<String> evicting) {
   /** Whether a definition reads results as events, or captured rows under a changeable key. */
   public static boolean appliesTo(EventSpec spec) {
     return spec.sources().stream().anyMatch(source -> isCorrected(spec, source));
+  }
+
+  /** Recommends a rebuild of a generation that reads signals and does not retract. */
+  public Optional<String> warning(EventSpec spec) {
+    return enabled || !appliesTo(spec)
+        ? Optional.empty()
+        : Optional.of(
+            "this generation started before the cluster had format 4, so it keeps an event even if"
+                + " the signal that it reads corrects or deletes the result. To rebuild it, apply a"
+                + " changed definition, for example with another number of 'partitions'");
   }
 
   boolean tracks(EventSpec spec, EventSource source) {

@@ -1,6 +1,6 @@
 package io.byssus.signals.topology;
 
-import io.byssus.replayer.streams.CheckedStores;
+import io.byssus.engine.streams.CheckedStores;
 import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.SignalSpec;
@@ -24,8 +24,6 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.AutoOffsetReset;
@@ -70,17 +68,6 @@ public final class SignalTopology {
       Function<String, KeyValueBytesStoreSupplier> stores,
       Consumer<BooleanSupplier> created,
       BooleanSupplier commits) {}
-
-  /** The topics that Kafka Streams may create, named as {@link #BY_USER} is. */
-  public static String[] internalTopics(EventSpec spec) {
-    Stream<String> stores =
-        Stream.concat(
-            Stream.of(Role.ONLY, Role.MERGE)
-                .flatMap(role -> Stream.of(role.name(UserStep.USERS), role.name(UserStep.TIMERS))),
-            IntStream.range(0, spec.sources().size()).mapToObj(TrackStep::store));
-    return Stream.concat(Stream.of(BY_USER, BY_RESULT), stores.map(store -> store + "-changelog"))
-        .toArray(String[]::new);
-  }
 
   /** Whether events go through {@link #BY_USER}. */
   public static boolean keepsEvents(EventSpec spec, Retraction retraction) {

@@ -5,6 +5,7 @@ import static io.byssus.tables.namespace.NamespaceOrigin.SORT_KEY;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
+import io.byssus.engine.tracking.TrackedChange;
 import io.byssus.expressions.JsonValues;
 import io.byssus.model.ErrorValue;
 import io.byssus.model.Limits;
@@ -13,7 +14,6 @@ import io.byssus.signals.spec.SignalKey;
 import io.byssus.signals.spec.TableSource;
 import io.byssus.signals.spec.TableSource.Mode;
 import io.byssus.signals.values.Failures;
-import io.byssus.sinks.tracking.TrackedChange;
 import io.byssus.tables.ControlRecords;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableRecord;

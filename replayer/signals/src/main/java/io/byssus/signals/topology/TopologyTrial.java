@@ -1,6 +1,6 @@
 package io.byssus.signals.topology;
 
-import io.byssus.replayer.streams.CommitHook;
+import io.byssus.engine.streams.CommitHook;
 import io.byssus.signals.epochs.Draft;
 import io.byssus.signals.forget.ForgottenUsers.Request;
 import io.byssus.signals.spec.AggregateSpec;

@@ -2,8 +2,8 @@ package io.byssus.signals.topology;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.byssus.engine.streams.WorkSchedule;
 import io.byssus.expressions.JsonValues;
-import io.byssus.replayer.streams.WorkSchedule;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.SignalKey;
 import io.byssus.signals.state.Claim;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
-import io.byssus.replayer.streams.WorkSchedule;
+import io.byssus.engine.streams.WorkSchedule;
 import io.byssus.signals.epochs.Draft;
 import io.byssus.signals.spec.SignalKey;
 import io.byssus.signals.state.Claim;

@@ -24,9 +24,9 @@ import io.byssus.tables.TableInput;
 import io.byssus.tables.TableRecord;
 import io.byssus.tables.flow.RowQuery;
 import io.byssus.tables.origin.Table;
+import io.byssus.tables.plan.InputTypes;
 import io.byssus.tables.trial.TrialRows;
 import io.byssus.tables.types.StoredTypes;
-import io.byssus.tables.types.TypeAgreement;
 import io.byssus.tables.types.Values;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -64,8 +64,8 @@ public final class AggregateTrial {
       throws IOException {
     var spec = (AggregateSpec) task.generation().spec();
     TableInput table = spec.inputTables().get(0);
-    var agreement = new TypeAgreement(task.generation(), context);
-    SourceDatabases databases = agreement.databases().after(task.newInputs());
+    var inputs = new InputTypes(task.generation(), context);
+    SourceDatabases databases = inputs.databases().after(task.newInputs());
     if (!table.isDerived()) {
       check(
           spec,
@@ -80,8 +80,7 @@ public final class AggregateTrial {
       throw ByssusException.invalid("keys", "may have only one entry for an aggregate");
     }
     var trial =
-        new AggregateTrial(
-            spec, SpecTypes.derive(spec, agreement.current(List.of(table))), context);
+        new AggregateTrial(spec, SpecTypes.derive(spec, inputs.current(List.of(table))), context);
     try (var rows = new TrialRows(task.generation().inputs(), databases, context)) {
       Optional<String> key = task.keys().stream().map(TrialKey::getPartitionKey).findFirst();
       if (key.isEmpty()) {

@@ -1,7 +1,7 @@
 package io.byssus.signals.values;
 
-import io.byssus.replayer.streams.Encoder;
-import io.byssus.replayer.streams.Keys;
+import io.byssus.engine.streams.Encoder;
+import io.byssus.engine.streams.Keys;
 import io.byssus.signals.spec.SessionValue;
 import java.math.BigDecimal;
 import java.math.MathContext;

@@ -2,7 +2,7 @@ package io.byssus.signals.values;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.byssus.replayer.streams.Keys;
+import io.byssus.engine.streams.Keys;
 
 /** An aggregate that needs an entry with the count of each different input. */
 public abstract class Counted extends Aggregate {

@@ -2,10 +2,10 @@ package io.byssus.signals.values;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.byssus.engine.streams.Encoder;
+import io.byssus.engine.streams.Keys;
 import io.byssus.expressions.JsonValues;
 import io.byssus.expressions.ValueType;
-import io.byssus.replayer.streams.Encoder;
-import io.byssus.replayer.streams.Keys;
 import io.byssus.tables.types.OrderedText;
 import io.byssus.tables.types.ReleasedValues;
 import io.byssus.tables.types.Values;

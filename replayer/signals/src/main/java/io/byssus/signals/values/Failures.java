@@ -1,7 +1,7 @@
 package io.byssus.signals.values;
 
+import io.byssus.engine.streams.Encoder;
 import io.byssus.model.ErrorValue;
-import io.byssus.replayer.streams.Encoder;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,6 +1,6 @@
 package io.byssus.signals.values;
 
-import io.byssus.replayer.streams.Keys;
+import io.byssus.engine.streams.Keys;
 import io.byssus.signals.spec.AggregateSpec;
 import io.byssus.signals.spec.SessionValue;
 import io.byssus.signals.spec.SignalKey;

@@ -2,9 +2,9 @@ package io.byssus.signals.values;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.byssus.engine.streams.Keys;
 import io.byssus.expressions.JsonValues;
 import io.byssus.model.XxHash64;
-import io.byssus.replayer.streams.Keys;
 import io.byssus.signals.spec.IdOrder;
 import io.byssus.signals.spec.SignalKey;
 import java.util.LinkedHashMap;

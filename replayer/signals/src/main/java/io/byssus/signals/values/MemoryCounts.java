@@ -1,6 +1,6 @@
 package io.byssus.signals.values;
 
-import io.byssus.replayer.streams.Keys;
+import io.byssus.engine.streams.Keys;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;

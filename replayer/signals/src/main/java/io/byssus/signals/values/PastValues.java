@@ -2,8 +2,8 @@ package io.byssus.signals.values;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.byssus.engine.streams.Keys;
 import io.byssus.model.ErrorValue;
-import io.byssus.replayer.streams.Keys;
 import io.byssus.signals.spec.AggregateSpec;
 import java.util.BitSet;
 import java.util.List;

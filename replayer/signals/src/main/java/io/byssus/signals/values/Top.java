@@ -2,10 +2,10 @@ package io.byssus.signals.values;
 
 import static java.nio.charset.StandardCharsets.UTF_16BE;
 
+import io.byssus.engine.streams.Encoder;
+import io.byssus.engine.streams.Keys;
 import io.byssus.expressions.ValueType;
 import io.byssus.expressions.ValueType.Kind;
-import io.byssus.replayer.streams.Encoder;
-import io.byssus.replayer.streams.Keys;
 import io.byssus.tables.types.Values;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;

@@ -1,6 +1,6 @@
 package io.byssus.signals.values;
 
-import io.byssus.replayer.streams.Encoder;
+import io.byssus.engine.streams.Encoder;
 import io.byssus.signals.spec.AggregateSpec;
 import io.byssus.signals.spec.SessionValue;
 import java.nio.ByteBuffer;

@@ -49,9 +49,9 @@ final class HistoryCopyTest {
             }
           };
       assertThrows(CancellationException.class, () -> copy(topics, kafka, files, stopWithinAFile));
-      topics.deleteGroups(List.of(TOPIC));
+      topics.deleteGroups(TOPIC::equals);
       copy(topics, kafka, files, copied -> {});
-      topics.deleteGroups(List.of(TOPIC));
+      topics.deleteGroups(TOPIC::equals);
       copy(topics, kafka, files, copied -> {});
 
       List<String> found = new ArrayList<>();

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.definitions.DefinitionName;
+import io.byssus.engine.OffsetBackup;
 import io.byssus.kafka.EmbeddedKafka;
-import io.byssus.replayer.OffsetBackup;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.byssus.signals.state;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.byssus.definitions.yaml.Definitions;
-import io.byssus.replayer.streams.SortedStore;
+import io.byssus.engine.streams.SortedStore;
 import io.byssus.signals.forget.ForgottenUsers.Request;
 import io.byssus.signals.spec.AggregateSpec;
 import java.util.List;

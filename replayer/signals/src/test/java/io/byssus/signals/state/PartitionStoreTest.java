@@ -3,7 +3,7 @@ package io.byssus.signals.state;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.byssus.replayer.streams.Keys;
+import io.byssus.engine.streams.Keys;
 import io.byssus.testkit.Seed;
 import java.util.Map;
 import java.util.NavigableMap;

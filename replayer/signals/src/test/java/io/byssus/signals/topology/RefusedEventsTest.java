@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.byssus.replayer.streams.StreamsSettings;
+import io.byssus.engine.streams.StreamsSettings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

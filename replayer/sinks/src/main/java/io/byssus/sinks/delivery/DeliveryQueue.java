@@ -3,7 +3,7 @@ package io.byssus.sinks.delivery;
 import static java.util.stream.Collectors.toSet;
 
 import com.google.protobuf.ByteString;
-import io.byssus.replayer.KeyIndexes;
+import io.byssus.engine.KeyIndexes;
 import io.byssus.sinks.delivery.Delivery.Condition;
 import io.byssus.sinks.delivery.Lane.Item;
 import io.byssus.sinks.delivery.Lane.Row;

@@ -1,7 +1,7 @@
 package io.byssus.sinks.delivery;
 
 import com.google.protobuf.ByteString;
-import io.byssus.replayer.KeyIndexes;
+import io.byssus.engine.KeyIndexes;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.byssus.sinks.delivery;
 
 import com.google.common.hash.Hashing;
-import io.byssus.replayer.KeyIndexes;
+import io.byssus.engine.KeyIndexes;
 import io.byssus.sinks.delivery.Alignment.Comparison;
 import io.byssus.sinks.delivery.Alignment.Order;
 import io.byssus.sinks.delivery.Cursor.Handover;

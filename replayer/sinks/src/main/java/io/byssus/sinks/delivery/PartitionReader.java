@@ -1,7 +1,7 @@
 package io.byssus.sinks.delivery;
 
 import com.google.protobuf.ByteString;
-import io.byssus.replayer.KeyIndexes;
+import io.byssus.engine.KeyIndexes;
 import io.byssus.sinks.delivery.Cursor.Handover;
 import io.byssus.sinks.delivery.Delivery.Condition;
 import io.byssus.sinks.delivery.LatestRows.Range;

@@ -1,8 +1,8 @@
 package io.byssus.sinks.memcached;
 
+import io.byssus.engine.feed.CacheInvalidation;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.net.ProbedSockets;
-import io.byssus.sinks.CacheInvalidation;
 import java.io.BufferedOutputStream;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -3,19 +3,18 @@ package io.byssus.sinks.memcached;
 import io.byssus.definitions.ConnectionSettings;
 import io.byssus.definitions.Endpoints;
 import io.byssus.definitions.Needs;
+import io.byssus.engine.OffsetBackup;
+import io.byssus.engine.feed.CacheInvalidation;
+import io.byssus.engine.feed.SinkTarget;
 import io.byssus.proto.definitions.v1.Endpoint;
 import io.byssus.proto.internal.v1.GenerationReport;
-import io.byssus.replayer.OffsetBackup;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.config.Section;
-import io.byssus.sinks.CacheInvalidation;
 import io.byssus.sinks.CacheSettings;
 import io.byssus.sinks.RowTargetSpec;
 import io.byssus.sinks.SinkGeneration;
 import io.byssus.sinks.SinkInput;
 import io.byssus.sinks.SinkSpec;
-import io.byssus.sinks.SinkTarget;
-import io.byssus.sinks.TargetCopy;
 import io.byssus.sinks.TargetSpec;
 import io.byssus.sinks.TopicHistory;
 import io.byssus.tables.KeyExpression;
@@ -88,7 +87,7 @@ public record MemcachedSpec(List<HostPort> addresses, String key, Duration fillT
   }
 
   @Override
-  public Optional<TargetCopy.Opener> copies() {
+  public Optional<CopyOpener> copies() {
     return Optional.empty();
   }
 

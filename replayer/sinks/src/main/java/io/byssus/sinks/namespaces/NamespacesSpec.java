@@ -6,22 +6,21 @@ import static java.util.stream.Collectors.toList;
 import io.byssus.clustermap.health.PartStates;
 import io.byssus.definitions.ConnectionSettings;
 import io.byssus.definitions.Needs;
+import io.byssus.engine.OffsetBackup;
+import io.byssus.engine.feed.NamespaceTarget;
+import io.byssus.engine.feed.SinkTarget;
 import io.byssus.model.NamespaceNames;
 import io.byssus.proto.definitions.v1.Endpoint;
 import io.byssus.proto.definitions.v1.PartStatus.Reason;
 import io.byssus.proto.definitions.v1.PartStatus.Role;
 import io.byssus.proto.internal.v1.GenerationReport;
-import io.byssus.replayer.OffsetBackup;
 import io.byssus.runtime.config.Section;
 import io.byssus.sinks.NameTemplate;
-import io.byssus.sinks.NamespaceTarget;
 import io.byssus.sinks.RowTargetSpec;
 import io.byssus.sinks.SinkGeneration;
 import io.byssus.sinks.SinkInput;
 import io.byssus.sinks.SinkNames;
 import io.byssus.sinks.SinkSpec;
-import io.byssus.sinks.SinkTarget;
-import io.byssus.sinks.TargetCopy;
 import io.byssus.sinks.TargetSpec;
 import io.byssus.sinks.TopicHistory;
 import io.byssus.tables.TableName;
@@ -97,7 +96,7 @@ public record NamespacesSpec(NameTemplate template) implements RowTargetSpec {
   }
 
   @Override
-  public Optional<TargetCopy.Opener> copies() {
+  public Optional<CopyOpener> copies() {
     return Optional.of(
         (sink, source, table, keyNames) ->
             new NamespaceMirror(sink.context().client().namespace(sink.names().namespace(table))));

@@ -1,6 +1,6 @@
 package io.byssus.sinks.opensearch;
 
-import io.byssus.sinks.LateWriteGuard;
+import io.byssus.engine.feed.LateWriteGuard;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

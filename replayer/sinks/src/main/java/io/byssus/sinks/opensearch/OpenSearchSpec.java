@@ -7,19 +7,18 @@ import io.byssus.definitions.Needs;
 import io.byssus.definitions.family.Ownership;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.TakeOverRequiredException;
+import io.byssus.engine.OffsetBackup;
+import io.byssus.engine.feed.LateWriteGuard;
+import io.byssus.engine.feed.SinkTarget;
 import io.byssus.proto.definitions.v1.Endpoint;
 import io.byssus.proto.internal.v1.GenerationReport;
-import io.byssus.replayer.OffsetBackup;
 import io.byssus.runtime.config.Section;
-import io.byssus.sinks.LateWriteGuard;
 import io.byssus.sinks.NameTemplate;
 import io.byssus.sinks.RowTargetSpec;
 import io.byssus.sinks.SinkGeneration;
 import io.byssus.sinks.SinkInput;
 import io.byssus.sinks.SinkNames;
 import io.byssus.sinks.SinkSpec;
-import io.byssus.sinks.SinkTarget;
-import io.byssus.sinks.TargetCopy;
 import io.byssus.sinks.TargetSpec;
 import io.byssus.sinks.TopicHistory;
 import io.byssus.tables.TableName;
@@ -138,7 +137,7 @@ public record OpenSearchSpec(
   }
 
   @Override
-  public Optional<TargetCopy.Opener> copies() {
+  public Optional<CopyOpener> copies() {
     return Optional.of(
         (sink, source, table, keyNames) -> {
           try (OpenSearchTarget target = open(sink)) {

@@ -1,11 +1,11 @@
 package io.byssus.sinks.opensearch;
 
 import com.google.protobuf.ByteString;
+import io.byssus.engine.feed.RefusedRow;
+import io.byssus.engine.feed.RowChange;
+import io.byssus.engine.feed.Sweep;
+import io.byssus.engine.feed.TablePartition;
 import io.byssus.expressions.JsonValues;
-import io.byssus.sinks.RefusedRow;
-import io.byssus.sinks.RowChange;
-import io.byssus.sinks.Sweep;
-import io.byssus.sinks.TablePartition;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableRecord;
 import java.nio.charset.StandardCharsets;

@@ -2,9 +2,9 @@ package io.byssus.sinks.redis;
 
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
+import io.byssus.engine.feed.TablePartition;
+import io.byssus.engine.verify.TargetCopy;
 import io.byssus.expressions.JsonValues;
-import io.byssus.sinks.TablePartition;
-import io.byssus.sinks.TargetCopy;
 import io.byssus.sinks.TopicKeys;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableName;

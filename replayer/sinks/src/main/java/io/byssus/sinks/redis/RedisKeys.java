@@ -1,7 +1,7 @@
 package io.byssus.sinks.redis;
 
 import io.byssus.definitions.family.Ownership;
-import io.byssus.sinks.TablePartition;
+import io.byssus.engine.feed.TablePartition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

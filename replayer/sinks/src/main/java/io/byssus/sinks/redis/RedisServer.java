@@ -1,8 +1,8 @@
 package io.byssus.sinks.redis;
 
+import io.byssus.engine.feed.CacheInvalidation;
 import io.byssus.runtime.certs.TrustedCertificates;
 import io.byssus.runtime.net.ProbedSockets;
-import io.byssus.sinks.CacheInvalidation;
 import java.io.IOException;
 import java.net.Socket;
 import java.util.List;

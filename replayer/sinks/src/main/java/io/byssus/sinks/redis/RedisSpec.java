@@ -8,21 +8,21 @@ import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.TakeOverRequiredException;
 import io.byssus.definitions.yaml.DefinitionKinds;
 import io.byssus.definitions.yaml.Definitions;
+import io.byssus.engine.OffsetBackup;
+import io.byssus.engine.feed.CacheInvalidation;
+import io.byssus.engine.feed.SinkTarget;
+import io.byssus.engine.verify.TargetCopy;
 import io.byssus.proto.definitions.v1.Endpoint;
 import io.byssus.proto.internal.v1.GenerationReport;
-import io.byssus.replayer.OffsetBackup;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.config.Section;
 import io.byssus.runtime.kafka.Topics;
-import io.byssus.sinks.CacheInvalidation;
 import io.byssus.sinks.CacheSettings;
 import io.byssus.sinks.RowTargetSpec;
 import io.byssus.sinks.SinkGeneration;
 import io.byssus.sinks.SinkInput;
 import io.byssus.sinks.SinkNames;
 import io.byssus.sinks.SinkSpec;
-import io.byssus.sinks.SinkTarget;
-import io.byssus.sinks.TargetCopy;
 import io.byssus.sinks.TargetSpec;
 import io.byssus.sinks.TopicHistory;
 import io.byssus.sinks.TopicKeys;
@@ -138,7 +138,7 @@ public record RedisSpec(
   }
 
   @Override
-  public Optional<TargetCopy.Opener> copies() {
+  public Optional<CopyOpener> copies() {
     return mode == Mode.WRITE ? Optional.of(this::openCopy) : Optional.empty();
   }
 

@@ -1,8 +1,8 @@
 package io.byssus.sinks.webhook;
 
 import com.google.protobuf.ByteString;
-import io.byssus.replayer.OffsetBackup;
-import io.byssus.replayer.streams.StreamsSettings;
+import io.byssus.engine.OffsetBackup;
+import io.byssus.engine.streams.StreamsSettings;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.sinks.delivery.Commit;
 import io.byssus.sinks.delivery.Cursor;

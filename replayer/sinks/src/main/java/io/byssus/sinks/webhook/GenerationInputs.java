@@ -2,11 +2,11 @@ package io.byssus.sinks.webhook;
 
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.engine.tracking.TableTails;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.sinks.SinkSpec;
 import io.byssus.sinks.delivery.Alignment.Comparison;
 import io.byssus.sinks.delivery.HandoverPlanner.Shape;
-import io.byssus.sinks.tracking.TableTails;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ColumnUse;
 import io.byssus.tables.DerivedTable;
@@ -16,6 +16,7 @@ import io.byssus.tables.TableName;
 import io.byssus.tables.TablePatterns;
 import io.byssus.tables.cuts.CutInput;
 import io.byssus.tables.cuts.CutInputs;
+import io.byssus.tables.flow.FlowContext;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -41,7 +42,7 @@ final class GenerationInputs {
     for (TableInput input : ((DerivedTable) reader.spec()).inputTables()) {
       TableGeneration generation =
           TableGeneration.fetch(
-              context.client().definitions(), input.from(), reader.inputs().get(input.from()));
+              context.controlPlane(), input.from(), reader.inputs().get(input.from()));
       boolean added = tables.computeIfAbsent(generation, any -> new HashSet<>()).add(input.table());
       if (added && input.isDerived()) {
         add(generation);
@@ -78,12 +79,12 @@ final class GenerationInputs {
       DefinitionName from = inputs.get(0).from();
       int number = reader.inputs().get(from);
       CutInput input =
-          new CutInputs(topics, context)
+          new CutInputs(FlowContext.of(context, topics))
               .resolve(from, number, Map.of(inputs.get(0).table(), ColumnUse.WHOLE_ROWS));
       if (input.hasCuts()) {
         return Optional.of(input).filter(it -> it.sources().size() == 1);
       }
-      reader = TableGeneration.fetch(context.client().definitions(), from, number);
+      reader = TableGeneration.fetch(context.controlPlane(), from, number);
     }
   }
 

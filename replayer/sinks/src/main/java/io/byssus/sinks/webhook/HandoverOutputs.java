@@ -1,13 +1,13 @@
 package io.byssus.sinks.webhook;
 
 import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.engine.tracking.SourceWait;
+import io.byssus.engine.tracking.TableTails;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.sinks.SinkSpec;
 import io.byssus.sinks.delivery.Alignment.Order;
 import io.byssus.sinks.delivery.HandoverPlanner;
 import io.byssus.sinks.delivery.HandoverPlanner.Shape;
-import io.byssus.sinks.tracking.SourceWait;
-import io.byssus.sinks.tracking.TableTails;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.cuts.CutInput;

@@ -1,8 +1,8 @@
 package io.byssus.sinks.webhook;
 
 import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.engine.OffsetBackup;
 import io.byssus.proto.definitions.v1.GenerationState;
-import io.byssus.replayer.OffsetBackup;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.sinks.delivery.Cursor;

@@ -1,9 +1,9 @@
 package io.byssus.sinks.webhook;
 
+import io.byssus.engine.tracking.SourceWait;
+import io.byssus.engine.tracking.TableTails;
 import io.byssus.sinks.delivery.HandoverPlanner;
 import io.byssus.sinks.delivery.HandoverPlanner.Obstacle;
-import io.byssus.sinks.tracking.SourceWait;
-import io.byssus.sinks.tracking.TableTails;
 import io.byssus.tables.flow.FlowBarrier;
 import java.util.List;
 import java.util.Optional;

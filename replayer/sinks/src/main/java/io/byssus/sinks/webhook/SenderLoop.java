@@ -2,10 +2,10 @@ package io.byssus.sinks.webhook;
 
 import com.google.protobuf.ByteString;
 import io.byssus.definitions.family.ReplayerContext;
-import io.byssus.replayer.OffsetBackup;
+import io.byssus.engine.GroupMember;
+import io.byssus.engine.OffsetBackup;
 import io.byssus.runtime.Await;
 import io.byssus.runtime.ServiceLoop;
-import io.byssus.sinks.GroupMember;
 import io.byssus.sinks.delivery.Commit;
 import io.byssus.sinks.delivery.Cursor;
 import io.byssus.sinks.delivery.DeliveryQueue;

@@ -4,6 +4,7 @@ import com.google.common.base.Suppliers;
 import io.byssus.definitions.family.WorkTopics;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.sinks.delivery.Cursor;
+import io.byssus.tables.TableGeneration;
 import io.byssus.tables.flow.FlowContext;
 import io.byssus.tables.flow.GenerationFlow;
 import java.util.HashMap;
@@ -34,13 +35,13 @@ record SenderProgress(SenderPlan plan) {
 
   /** The {@link GenerationFlow#delivery} of a notifying generation. */
   static Supplier<BooleanSupplier> delivery(
-      WebhookNames names, int generation, FlowContext context) {
+      WebhookNames names, TableGeneration sink, FlowContext context) {
+    int generation = sink.number();
     Topics topics = context.topics();
     Supplier<String> group =
         Suppliers.memoize(
             () ->
-                new GenerationMarks(names, topics, context.kafka())
-                    .series(generation)
+                WebhookPlanner.series(context.generation(sink.definition(), generation), context)
                     .map(names::sender)
                     .orElseThrow(() -> new IllegalStateException("its sender has not started")));
     return () -> {

@@ -7,8 +7,8 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import io.byssus.client.Namespace;
 import io.byssus.clustermap.Threads;
 import io.byssus.definitions.family.ReplayerContext;
-import io.byssus.sinks.DeadLetterTopic;
-import io.byssus.sinks.SinkLetters;
+import io.byssus.engine.letters.DeadLetterReader;
+import io.byssus.engine.letters.DeadLetterTopic;
 import io.byssus.sinks.delivery.Change;
 import io.byssus.sinks.delivery.Delivery;
 import io.byssus.sinks.delivery.DeliveryQueue;
@@ -162,7 +162,7 @@ final class TaskRunner implements AutoCloseable {
     var letter =
         new ConsumerRecord<byte[], byte[]>(
             output, task.partition(), change.offset(), change.key().toByteArray(), null);
-    letter.headers().add(SinkLetters.TABLE_TOPIC, plan.input().getBytes(UTF_8));
+    letter.headers().add(DeadLetterReader.TABLE_TOPIC, plan.input().getBytes(UTF_8));
     letter.headers().add(WebhookLetters.REPLAY_TOPIC, plan.replays().getBytes(UTF_8));
     return letters
         .append(letter, ((Outcome.Rejected) task.cause()).reason())

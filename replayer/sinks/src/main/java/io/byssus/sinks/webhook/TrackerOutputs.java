@@ -1,13 +1,11 @@
 package io.byssus.sinks.webhook;
 
-import io.byssus.client.definitions.DefinitionDescription;
-import io.byssus.client.definitions.GenerationDescription;
-import io.byssus.client.definitions.GenerationState;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.engine.tracking.TableTails;
+import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.sinks.SinkSpec;
-import io.byssus.sinks.tracking.TableTails;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.TopicClock.Deferred;
@@ -38,21 +36,21 @@ final class TrackerOutputs {
   }
 
   /** Whether a generation's tracker runs. */
-  static boolean isRunning(GenerationDescription generation) {
+  static boolean isRunning(TableGeneration generation) {
     return generation.state() != GenerationState.REMOVING && !generation.frozen();
   }
 
   /** The serving generation according to the control plane, unless it is frozen. */
   Optional<TableGeneration> serving() {
-    return sink()
-        .serving()
-        .filter(TrackerOutputs::isRunning)
-        .map(it -> TableGeneration.of(name(), it));
+    return TableGeneration.serving(context.controlPlane(), name())
+        .filter(TrackerOutputs::isRunning);
   }
 
   /** Whether a generation is still served from before a restore or a log recovery. */
   boolean servingIsFrozen() {
-    return sink().serving().filter(GenerationDescription::frozen).isPresent();
+    return TableGeneration.serving(context.controlPlane(), name())
+        .filter(TableGeneration::frozen)
+        .isPresent();
   }
 
   List<Long> ends(int generation) {
@@ -62,11 +60,18 @@ final class TrackerOutputs {
   }
 
   List<Long> loadEnds(int generation) {
-    return new GenerationMarks(names, topics, context.kafka()).loadEnds(generation).orElseThrow();
+    return new LoadEnds(names, topics, context.kafka()).find(generation).orElseThrow();
+  }
+
+  /** Empty until the generation has a plan. */
+  Optional<Integer> series(int generation) {
+    return WebhookPlanner.series(fetch(generation), FlowContext.of(context, topics));
   }
 
   boolean runs(int generation) {
-    return sink().generations().stream().anyMatch(it -> it.number() == generation && isRunning(it));
+    return TableGeneration.find(context.controlPlane(), name(), generation)
+        .filter(TrackerOutputs::isRunning)
+        .isPresent();
   }
 
   /** A clock that awaits no source. */
@@ -108,11 +113,7 @@ final class TrackerOutputs {
   }
 
   TableGeneration fetch(int generation) {
-    return TableGeneration.fetch(context.client().definitions(), name(), generation);
-  }
-
-  private DefinitionDescription sink() {
-    return context.client().definitions().get(TableInput.SINK, names.sink());
+    return TableGeneration.fetch(context.controlPlane(), name(), generation);
   }
 
   private DefinitionName name() {

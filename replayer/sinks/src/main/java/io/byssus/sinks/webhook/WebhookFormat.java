@@ -3,16 +3,16 @@ package io.byssus.sinks.webhook;
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import io.byssus.definitions.DefinitionName;
+import io.byssus.engine.tracking.TrackedChange;
+import io.byssus.engine.tracking.TrackerFormat;
+import io.byssus.engine.tracking.TrackerFormat.Encoded;
+import io.byssus.engine.tracking.TrackerStep;
 import io.byssus.expressions.CelExpression;
 import io.byssus.expressions.ExpressionTree;
 import io.byssus.expressions.JsonValues;
 import io.byssus.expressions.ValueType;
 import io.byssus.model.Limits;
 import io.byssus.sinks.delivery.Change;
-import io.byssus.sinks.tracking.TrackedChange;
-import io.byssus.sinks.tracking.TrackerFormat;
-import io.byssus.sinks.tracking.TrackerFormat.Encoded;
-import io.byssus.sinks.tracking.TrackerStep;
 import io.byssus.tables.TableKind.Trait;
 import io.byssus.tables.TableRecord;
 import io.byssus.tables.types.AbsentColumns;
@@ -56,7 +56,7 @@ final class WebhookFormat implements TrackerFormat {
    * Compiles the expressions.
    *
    * @param named see {@link #namedColumns}
-   * @param types returns the type of the rows; empty in a generation without types
+   * @param types waits for the generation's plan, and returns the type of the rows if it has one
    */
   WebhookFormat(
       DefinitionName input,
@@ -72,16 +72,13 @@ final class WebhookFormat implements TrackerFormat {
 
   @Override
   public void prepare() {
+    Optional<TableType> planned = types.get();
     if (!expressions.isEmpty()) {
       type =
-          types
-              .get()
-              .map(
-                  table ->
-                      new TableType(
-                          (ValueType.Row) withoutIntegers(table.row()),
-                          table.key(),
-                          table.mutable()));
+          planned.map(
+              table ->
+                  new TableType(
+                      (ValueType.Row) withoutIntegers(table.row()), table.key(), table.mutable()));
       template = Optional.of(new ExpressionTree(expressions, this::compile));
       absent =
           template.map(

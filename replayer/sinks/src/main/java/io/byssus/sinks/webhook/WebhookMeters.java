@@ -1,7 +1,7 @@
 package io.byssus.sinks.webhook;
 
+import io.byssus.engine.letters.DeadLetterTopic;
 import io.byssus.runtime.Meters;
-import io.byssus.sinks.DeadLetterTopic;
 import io.byssus.sinks.delivery.DeliveryQueue;
 import io.byssus.sinks.delivery.Outcome;
 import io.byssus.sinks.delivery.ReceiverState.Condition;

@@ -1,15 +1,13 @@
 package io.byssus.sinks.webhook;
 
-import io.byssus.client.definitions.GenerationDescription;
-import io.byssus.client.definitions.GenerationState;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
-import io.byssus.replayer.OffsetBackup;
-import io.byssus.replayer.streams.StreamsRemoval;
+import io.byssus.engine.GenerationRemoval;
+import io.byssus.engine.OffsetBackup;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.sinks.delivery.Cursor;
-import io.byssus.sinks.tracking.TrackerRun;
-import io.byssus.tables.TableInput;
+import io.byssus.tables.TableGeneration;
+import io.byssus.tables.flow.FlowContext;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -36,27 +34,24 @@ final class WebhookRemoval {
               topics.names().stream(),
               context.client().admin().listNamespaces().stream().map(it -> it.settings().name()))
           .forEach(name -> names.seriesOf(name).ifPresent(unused::add));
-      var marks = new GenerationMarks(names, topics, context.kafka());
-      for (GenerationDescription other :
-          context.client().definitions().get(TableInput.SINK, names.sink()).generations()) {
-        Optional<Integer> series =
-            TrackerOutputs.isRunning(other) ? marks.series(other.number()) : Optional.empty();
-        series.ifPresent(unused::remove);
-        if (series.isPresent() && other.state() != GenerationState.BUILDING) {
+      var flows = FlowContext.of(context, topics);
+      for (TableGeneration other :
+          TableGeneration.all(context.controlPlane(), generation.definition())) {
+        if (!TrackerOutputs.isRunning(other)) {
+          continue;
+        }
+        Optional<Integer> series = WebhookPlanner.series(other, flows);
+        unused.remove(series.orElse(other.number()));
+        if (series.isPresent() && !other.building()) {
           requireHandedOver(number, names.sender(series.get()), topics, context);
         }
       }
     }
     for (int series : unused) {
-      String group = names.sender(series);
-      StreamsRemoval.remove(context, group, List.of(group), List.of(names.namespace(series)));
+      GenerationRemoval.remove(context, names.sender(series), List.of(names.namespace(series)));
     }
-    TrackerRun.remove(names.tracker(number), context);
-    StreamsRemoval.remove(
-        context,
-        names.application(number),
-        List.of(names.application(number), names.caller(number)),
-        List.of(names.resultNamespace(number)));
+    GenerationRemoval.remove(
+        context, names.application(number), List.of(names.resultNamespace(number)));
   }
 
   private static void requireHandedOver(

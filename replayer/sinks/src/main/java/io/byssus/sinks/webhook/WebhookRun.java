@@ -6,32 +6,33 @@ import io.byssus.definitions.family.NextWork;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.definitions.family.WorkTopics;
+import io.byssus.engine.OffsetBackup;
+import io.byssus.engine.PlanAgreement;
+import io.byssus.engine.feed.NamespaceTarget;
+import io.byssus.engine.feed.ResultSink;
+import io.byssus.engine.feed.ResultTopics;
+import io.byssus.engine.tracking.TrackerPlan;
+import io.byssus.engine.tracking.TrackerRun;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.definitions.v1.PartStatus.Reason;
 import io.byssus.proto.definitions.v1.PartStatus.Role;
 import io.byssus.proto.internal.v1.GenerationReport;
-import io.byssus.replayer.OffsetBackup;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.kafka.Topics;
-import io.byssus.sinks.NamespaceTarget;
-import io.byssus.sinks.ResultSink;
-import io.byssus.sinks.ResultTopics;
 import io.byssus.sinks.SinkLetters;
 import io.byssus.sinks.SinkSpec;
 import io.byssus.sinks.delivery.Cursor;
 import io.byssus.sinks.delivery.DeliveryQueue;
 import io.byssus.sinks.delivery.ReceiverState;
-import io.byssus.sinks.tracking.TrackerPlan;
-import io.byssus.sinks.tracking.TrackerRun;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.TopicClock.Stage;
 import io.byssus.tables.flow.FlowContext;
 import io.byssus.tables.flow.GenerationFlow;
-import io.byssus.tables.types.FieldUses;
+import io.byssus.tables.plan.GenerationPlan;
+import io.byssus.tables.plan.InputTypes;
 import io.byssus.tables.types.ReleasedValues;
-import io.byssus.tables.types.TypeAgreement;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -58,7 +59,8 @@ public final class WebhookRun implements GenerationRun {
   private final WebhookNames names;
   private final String input;
   private final ReplayerContext context;
-  private final TypeAgreement types;
+  private final RunnableGeneration generation;
+  private final PlanAgreement plans;
   private final WebhookFormat format;
   private final boolean roundsTotals;
   private final WebhookSecrets secrets;
@@ -85,13 +87,14 @@ public final class WebhookRun implements GenerationRun {
     this.input = names.input(sink, generation.inputs());
     this.context = context;
     this.state = generation.state();
-    this.types = new TypeAgreement(generation, context);
+    this.generation = generation;
+    this.plans = new PlanAgreement(generation, context);
     this.format =
         new WebhookFormat(
             sink.from(),
             spec.body(),
             spec.columns(sink).named(),
-            () -> types.agreeOnInput(sink.inputTables().getFirst(), FieldUses.of(spec.uses())));
+            () -> agree().types().map(types -> types.input(sink.inputTables().getFirst())));
     this.roundsTotals =
         !generation.typed() && !spec.body().isEmpty() && ReleasedValues.hasTotals(sink.from());
     this.secrets = new WebhookSecrets(spec, context.secrets());
@@ -137,10 +140,7 @@ public final class WebhookRun implements GenerationRun {
     Stage tracker = TrackerOutputs.stage(names, sink, context.topics());
     if (!spec.store()) {
       return new GenerationFlow(
-          tables,
-          List.of(tracker),
-          List.of(),
-          SenderProgress.delivery(names, sink.number(), context));
+          tables, List.of(tracker), List.of(), SenderProgress.delivery(names, sink, context));
     }
     int number = sink.number();
     String results = names.results().topic(names.cluster(), number);
@@ -162,11 +162,30 @@ public final class WebhookRun implements GenerationRun {
         context);
   }
 
+  /** The tracker calls this once its input exists, because only then are the types known. */
+  private GenerationPlan agree() {
+    try (Topics topics = context.kafka().topics(names.cluster())) {
+      var planner =
+          new WebhookPlanner(
+              generation, new InputTypes(generation, context), FlowContext.of(context, topics));
+      GenerationPlan plan = plans.agree(topics, planner::plan);
+      loop.wakeUp();
+      return plan;
+    }
+  }
+
   private void run() {
     try (Topics topics = context.kafka().topics(names.cluster())) {
-      var marks = new GenerationMarks(names, topics, context.kafka());
+      var loadEnds = new LoadEnds(names, topics, context.kafka());
       var outputs = new TrackerOutputs(names, topics, context, CLOCK);
-      int series = marks.series(number).orElseGet(() -> joinSeries(marks, outputs));
+      Optional<Integer> planned = outputs.series(number);
+      while (planned.isEmpty()) {
+        if (!loop.pause(IDLE)) {
+          return;
+        }
+        planned = outputs.series(number);
+      }
+      int series = planned.get();
       if (spec.store()) {
         ResponseCache.create(context.client(), names.namespace(series));
         String topic = names.results().topic(names.cluster(), number);
@@ -180,7 +199,7 @@ public final class WebhookRun implements GenerationRun {
       backup.loadWarnings();
       offsets = Optional.of(backup);
       handovers.check(state, series, group, topics);
-      if (marks.loadEnds(number).isEmpty() && !awaitLoad(marks, outputs, backup)) {
+      if (loadEnds.find(number).isEmpty() && !awaitLoad(loadEnds, outputs, backup)) {
         return;
       }
       loaded = true;
@@ -190,7 +209,7 @@ public final class WebhookRun implements GenerationRun {
         if (!spec.store() && state != GenerationState.SERVING) {
           stopSender();
         } else if (sender.isEmpty()) {
-          var plan = new SenderPlan(names, number, series, spec, input, first(series, marks));
+          var plan = new SenderPlan(names, number, series, spec, input, first(series, loadEnds));
           topics.create(plan.replays(), WebhookNames.PARTITIONS, REPLAY_SETTINGS);
           var created = new SenderLoop(plan, backup, meters, this::defersCalls, context, CLOCK);
           sender = Optional.of(created.start());
@@ -219,22 +238,8 @@ public final class WebhookRun implements GenerationRun {
         && other.url().equals(spec.url());
   }
 
-  /** A generation continues the serving one's series. A deleted sink has no serving generation. */
-  private int joinSeries(GenerationMarks marks, TrackerOutputs outputs) {
-    int series =
-        outputs
-            .serving()
-            .filter(
-                serving ->
-                    ((SinkSpec) serving.spec()).target() instanceof WebhookSpec other
-                        && other.store() == spec.store())
-            .flatMap(serving -> marks.series(serving.number()))
-            .orElse(number);
-    return marks.proposeSeries(number, series);
-  }
-
   /** Returns false if the run was closed meanwhile. */
-  private boolean awaitLoad(GenerationMarks marks, TrackerOutputs outputs, OffsetBackup backup) {
+  private boolean awaitLoad(LoadEnds loadEnds, TrackerOutputs outputs, OffsetBackup backup) {
     progress = "reading the first load of " + input;
     OutputClock clock = outputs.clock(number);
     while (!clock.getAsBoolean()) {
@@ -249,14 +254,14 @@ public final class WebhookRun implements GenerationRun {
     if (!spec.store() && outputs.servingIsFrozen()) {
       backup.addWarning(WebhookWarnings.recovery(CLOCK.millis(), spec.replay()));
     }
-    marks.proposeLoadEnds(number, ends);
+    loadEnds.propose(number, ends);
     return true;
   }
 
   /** A series begins where its first generation's load ends, even if that one sent nothing. */
-  private IntFunction<Cursor> first(int series, GenerationMarks marks) {
-    Optional<List<Long>> ofSeries = spec.store() ? Optional.empty() : marks.loadEnds(series);
-    List<Long> ends = ofSeries.or(() -> marks.loadEnds(number)).orElseThrow();
+  private IntFunction<Cursor> first(int series, LoadEnds loadEnds) {
+    Optional<List<Long>> ofSeries = spec.store() ? Optional.empty() : loadEnds.find(series);
+    List<Long> ends = ofSeries.or(() -> loadEnds.find(number)).orElseThrow();
     int generation = ofSeries.isPresent() ? series : number;
     boolean replay = spec.replay() && generation == number;
     return partition ->
@@ -295,7 +300,7 @@ public final class WebhookRun implements GenerationRun {
             .setReady(results.map(ResultSink::ready).orElse(loaded))
             .addParts(tracker.status("rows"))
             .addParts(requests());
-    types.addTo(report);
+    plans.addTo(report);
     results.ifPresent(
         sink -> {
           report.addAllParts(sink.parts());

@@ -17,7 +17,6 @@ import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.sinks.SinkLetters;
 import io.byssus.sinks.SinkNames;
 import io.byssus.sinks.SinkSpec;
-import io.byssus.sinks.TargetCopy;
 import io.byssus.sinks.TargetSpec;
 import io.byssus.tables.ColumnUse;
 import io.byssus.tables.TableGeneration;
@@ -26,6 +25,7 @@ import io.byssus.tables.TablePattern;
 import io.byssus.tables.flow.FlowContext;
 import io.byssus.tables.flow.GenerationFlow;
 import io.byssus.tables.origin.SecretFile;
+import io.byssus.tables.plan.GenerationPlan;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -158,7 +159,7 @@ public record WebhookSpec(
   }
 
   @Override
-  public Optional<TargetCopy.Opener> copies() {
+  public Optional<CopyOpener> copies() {
     return Optional.empty();
   }
 
@@ -207,16 +208,19 @@ public record WebhookSpec(
     WebhookRemoval.remove(generation, context);
   }
 
+  /** The generations of a notifying webhook share the topic of their series. */
   @Override
-  public String deadLetterTopic(SinkNames names, KafkaClients kafka) {
-    return WebhookLetters.topic(kafka, names);
+  public String deadLetterTopic(SinkNames names, Supplier<Optional<GenerationPlan>> plan) {
+    return (store ? Optional.<GenerationPlan>empty() : plan.get())
+        .map(WebhookPlanner::series)
+        .map(new WebhookNames(names.cluster(), names.sink())::deadLetters)
+        .orElseGet(names::deadLetters);
   }
 
   @Override
-  public long replayDeadLetters(SinkSpec sink, SinkNames names, KafkaClients kafka) {
+  public long replayDeadLetters(SinkSpec sink, SinkNames names, String topic, KafkaClients kafka) {
     return new SinkLetters(kafka)
-        .replayByNotifications(
-            deadLetterTopic(names, kafka), letter -> WebhookLetters.replayTopic(names, letter));
+        .replayByNotifications(topic, letter -> WebhookLetters.replayTopic(names, letter));
   }
 
   /** The {@code HOST:PORT} by which messages name the receiver; the URL's path may be a secret. */

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import com.google.protobuf.ByteString;
-import io.byssus.replayer.KeyIndexes;
+import io.byssus.engine.KeyIndexes;
 import io.byssus.sinks.delivery.LatestRows.Range;
 import java.util.ArrayList;
 import java.util.List;

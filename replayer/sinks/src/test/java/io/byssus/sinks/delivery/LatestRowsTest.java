@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.byssus.replayer.KeyIndexes;
+import io.byssus.engine.KeyIndexes;
 import io.byssus.sinks.delivery.LatestRows.Range;
 import java.util.ArrayList;
 import java.util.HashMap;

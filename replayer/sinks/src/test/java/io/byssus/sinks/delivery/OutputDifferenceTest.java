@@ -3,7 +3,7 @@ package io.byssus.sinks.delivery;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
-import io.byssus.replayer.KeyIndexes;
+import io.byssus.engine.KeyIndexes;
 import io.byssus.sinks.delivery.Alignment.Comparison;
 import io.byssus.sinks.delivery.Alignment.Order;
 import java.util.ArrayList;

@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.definitions.family.Ownership;
+import io.byssus.engine.feed.RowChange;
+import io.byssus.engine.feed.RowChanges;
+import io.byssus.engine.feed.Sweep;
+import io.byssus.engine.feed.TablePartition;
 import io.byssus.opensearch.EmbeddedOpenSearch;
 import io.byssus.sinks.ModelTable;
-import io.byssus.sinks.RowChange;
-import io.byssus.sinks.RowChanges;
-import io.byssus.sinks.Sweep;
-import io.byssus.sinks.TablePartition;
 import io.byssus.tables.TableName;
 import java.nio.file.Path;
 import java.time.Duration;

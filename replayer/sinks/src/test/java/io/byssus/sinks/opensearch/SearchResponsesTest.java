@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
+import io.byssus.engine.feed.RefusedRow;
+import io.byssus.engine.feed.Sweep;
 import io.byssus.sinks.ModelTable;
 import io.byssus.sinks.NameTemplate;
-import io.byssus.sinks.RefusedRow;
-import io.byssus.sinks.Sweep;
 import io.byssus.tables.RowKey;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.databases.RedisProcess;
-import io.byssus.sinks.RowChanges;
-import io.byssus.sinks.SinkTarget;
+import io.byssus.engine.feed.RowChanges;
+import io.byssus.engine.feed.SinkTarget;
+import io.byssus.engine.feed.TablePartition;
 import io.byssus.sinks.SinkTargetContract;
-import io.byssus.sinks.TablePartition;
 import io.byssus.testkit.Program;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

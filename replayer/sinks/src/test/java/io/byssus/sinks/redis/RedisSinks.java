@@ -1,12 +1,12 @@
 package io.byssus.sinks.redis;
 
 import io.byssus.definitions.family.Ownership;
+import io.byssus.engine.feed.SinkTarget;
+import io.byssus.engine.feed.TablePartition;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.sinks.SinkNames;
-import io.byssus.sinks.SinkTarget;
 import io.byssus.sinks.SinkTargetContract;
 import io.byssus.sinks.TableHistory;
-import io.byssus.sinks.TablePartition;
 import io.byssus.tables.KeyExpression;
 import java.time.Duration;
 import java.util.List;

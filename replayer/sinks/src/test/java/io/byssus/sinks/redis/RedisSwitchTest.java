@@ -7,12 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.databases.RedisProcess;
 import io.byssus.definitions.family.Ownership;
+import io.byssus.engine.feed.SinkTarget;
+import io.byssus.engine.feed.TablePartition;
 import io.byssus.sinks.RecordCarrier;
 import io.byssus.sinks.SinkNames;
-import io.byssus.sinks.SinkTarget;
 import io.byssus.sinks.SinkTargetContract;
 import io.byssus.sinks.TableHistory;
-import io.byssus.sinks.TablePartition;
 import io.byssus.tables.KeyExpression;
 import io.byssus.testkit.Program;
 import io.byssus.testkit.RandomRuns;

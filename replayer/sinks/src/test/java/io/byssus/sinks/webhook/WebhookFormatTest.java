@@ -8,12 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.byssus.definitions.DefinitionName;
+import io.byssus.engine.tracking.TrackerPlan;
+import io.byssus.engine.tracking.TrackerStep;
 import io.byssus.expressions.ValueType;
 import io.byssus.model.ErrorValue;
 import io.byssus.sinks.delivery.Change;
 import io.byssus.sinks.delivery.Delivery;
-import io.byssus.sinks.tracking.TrackerPlan;
-import io.byssus.sinks.tracking.TrackerStep;
 import io.byssus.tables.ControlRecords;
 import io.byssus.tables.MissingColumns;
 import io.byssus.tables.RowKey;

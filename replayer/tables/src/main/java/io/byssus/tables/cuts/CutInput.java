@@ -6,6 +6,7 @@ import io.byssus.tables.ColumnUse;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.TableName;
 import io.byssus.tables.origin.Table;
+import io.byssus.tables.plan.Weakness;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;

@@ -1,10 +1,7 @@
 package io.byssus.tables.cuts;
 
 import io.byssus.definitions.DefinitionName;
-import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.proto.definitions.v1.Guarantee;
-import io.byssus.runtime.Await;
-import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.ColumnUse;
@@ -12,55 +9,48 @@ import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.TableKind.Trait;
 import io.byssus.tables.TableName;
-import java.time.Duration;
+import io.byssus.tables.flow.FlowContext;
+import io.byssus.tables.plan.Atomicity;
+import io.byssus.tables.plan.GenerationPlan;
+import io.byssus.tables.plan.ShortWait;
+import io.byssus.tables.plan.Weakness;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.apache.kafka.common.errors.InterruptException;
 
 /** Determines which inputs of a generation have cuts or marks, and what follows from that. */
-public record CutInputs(Topics topics, ReplayerContext context) {
-  private static final Duration START_TIMEOUT = Duration.ofSeconds(3);
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(40);
+public record CutInputs(FlowContext context) {
 
   /**
    * Resolves one input through Kafka and the control plane. The result never changes.
    *
-   * @throws IllegalStateException if a derived input has not yet created its topics
+   * @throws IllegalStateException if a derived input has not started
    */
   public CutInput resolve(DefinitionName from, int generation, Map<TableName, ColumnUse> tables) {
     ChangeTopics names = TableInput.topics(context.clusterName(), from, generation);
-    if (Trait.ATOMICITY.holdsFor(from)) {
-      awaitTopic(from, names.topic(TableInput.derived(from).table()));
-    }
     Set<ChangeTopics> sources = new HashSet<>();
     boolean hasCuts = addSources(from, generation, sources, new HashSet<>());
-    return new CutInput(from, names, tables, hasCuts, sources);
-  }
-
-  /** The topic of marks is created before that of the results, or never. */
-  private void awaitTopic(DefinitionName from, String results) {
-    try {
-      if (Await.present(START_TIMEOUT, POLL_INTERVAL, () -> topics.describe(results)).isEmpty()) {
-        throw new IllegalStateException("waiting for " + from + " to start");
-      }
-    } catch (InterruptedException e) {
-      throw new InterruptException(e);
+    if (hasCuts && TableInput.isDerived(from)) {
+      var needed = List.of(names.cuts(), names.topic(TableInput.derived(from).table()));
+      ShortWait.until(
+          () -> Optional.of(context.topics().describe(needed)).filter(found -> found.size() == 2),
+          from + " to start");
     }
+    return new CutInput(from, names, tables, hasCuts, sources);
   }
 
   /** Returns whether the generation has cuts or marks. */
   private boolean addSources(
       DefinitionName name, int number, Set<ChangeTopics> sources, Set<Integer> seen) {
     ChangeTopics names = TableInput.topics(context.clusterName(), name, number);
-    if (TableInput.isDerived(name) && topics.describe(names.cuts()).isEmpty()) {
+    if (TableInput.isDerived(name)
+        && !(Trait.ATOMICITY.holdsFor(name) && plan(name, number).marks())) {
       return false;
     }
-    TableGeneration generation =
-        TableGeneration.fetch(context.client().definitions(), name, number);
+    TableGeneration generation = context.generation(name, number);
     if (generation.spec() instanceof ChangeSourceSpec source) {
       if (source.origin().hasCommits()) {
         sources.add(names);
@@ -78,10 +68,14 @@ public record CutInputs(Topics topics, ReplayerContext context) {
     return true;
   }
 
+  private GenerationPlan plan(DefinitionName name, int number) {
+    return ShortWait.until(
+        () -> context.findPlan(context.generation(name, number)), name + " to start");
+  }
+
   /** The status of a generation with {@code atomicity: transaction}. */
   public static Guarantee transactional(List<CutInput> inputs) {
-    return guarantee(
-        Atomicity.TRANSACTION,
+    return Atomicity.TRANSACTION.guarantee(
         inputs.stream()
             .flatMap(input -> input.lackOfCommits().or(() -> unaligned(input, inputs)).stream())
             .findFirst());
@@ -97,12 +91,5 @@ public record CutInputs(Topics topics, ReplayerContext context) {
                 new Weakness(
                     input.name(),
                     "reads several sources, so it can be at another commit than " + other.name()));
-  }
-
-  /** The status of a generation. For {@code row}, the weakness is the reason for that default. */
-  public static Guarantee guarantee(Atomicity atomicity, Optional<Weakness> weakness) {
-    Guarantee.Builder guarantee = Guarantee.newBuilder().setAtomicity(atomicity.text());
-    weakness.ifPresent(one -> guarantee.setWeakenedBy(one.input()).setReason(one.reason()));
-    return guarantee.build();
   }
 }

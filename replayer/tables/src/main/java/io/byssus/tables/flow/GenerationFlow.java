@@ -1,6 +1,7 @@
 package io.byssus.tables.flow;
 
 import io.byssus.definitions.DefinitionName;
+import io.byssus.definitions.family.WorkTopics;
 import io.byssus.tables.ColumnUse;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.TableName;
@@ -10,7 +11,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * How changes pass through one generation. Stages are in the order of the flow.
@@ -39,6 +42,20 @@ public record GenerationFlow(
       List<Stage> computing,
       List<Stage> serving) {
     this(tables, computing, serving, () -> () -> true);
+  }
+
+  /**
+   * The topics of some stages, with the groups that read them.
+   *
+   * @param stages returns the stages, given a lookup of the partitions of a topic
+   */
+  public static WorkTopics workTopics(
+      Function<Function<String, List<TopicPartition>>, List<Stage>> stages) {
+    var work = new WorkTopics();
+    for (Stage stage : stages.apply(topic -> List.of(new TopicPartition(topic, 0)))) {
+      stage.partitions().forEach(partition -> work.read(stage.group(), partition.topic()));
+    }
+    return work;
   }
 
   /** The {@link #tables} of a generation that uses all its inputs alike. */

@@ -6,6 +6,7 @@ import io.byssus.definitions.family.MeasuredFlow;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.TableGeneration;
+import io.byssus.tables.TableInput;
 import io.byssus.tables.TableName;
 import java.util.Optional;
 import java.util.function.Function;
@@ -41,6 +42,24 @@ public interface TableFamily extends Family {
   /** The own name of each table's namespace; empty unless the generation mirrors each table. */
   default Optional<Function<TableName, String>> mirrors(
       TableGeneration generation, FlowContext context) {
+    return Optional.empty();
+  }
+
+  /** The topic with the dead letters of a generation. Runs in dispatchers, and may block. */
+  default String deadLetterTopic(TableGeneration generation, FlowContext context) {
+    return TableInput.topics(context.clusterName(), generation.definition(), generation.number())
+        .deadLetters();
+  }
+
+  /** Replays the dead letters of a generation, and returns their number. Runs in dispatchers. */
+  default long replayDeadLetters(TableGeneration generation, FlowContext context)
+      throws InterruptedException {
+    throw new UnsupportedOperationException(generation.definition() + " replays no dead letters");
+  }
+
+  /** Reads whole tables of a change source; empty unless this family captures them. */
+  default Optional<SourceRows> tables(
+      String source, ChangeSourceSpec spec, ReplayerContext context) {
     return Optional.empty();
   }
 

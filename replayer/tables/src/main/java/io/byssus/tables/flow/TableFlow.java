@@ -3,6 +3,7 @@ package io.byssus.tables.flow;
 import io.byssus.client.ByssusClientException;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.Families;
+import io.byssus.model.ByssusException;
 import io.byssus.proto.kv.v1.ResultCondition;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
@@ -81,13 +82,15 @@ public final class TableFlow {
   /** Resolves the flow into a generation that has started, and is not a change source. Blocks. */
   public static TableFlow of(TableGeneration generation, FlowContext context) {
     return new Resolver(context)
-        .flow(new Node(generation, family(generation).flow(generation, context)));
+        .flow(new Node(generation, family(generation.definition()).flow(generation, context)));
   }
 
   /** Resolves the flow into a generation's namespace, which is given by its own name. Blocks. */
   public static TableFlow of(TableGeneration generation, String namespace, FlowContext context) {
     return new Resolver(context)
-        .flow(new Node(generation, family(generation).flow(generation, namespace, context)));
+        .flow(
+            new Node(
+                generation, family(generation.definition()).flow(generation, namespace, context)));
   }
 
   /**
@@ -107,7 +110,7 @@ public final class TableFlow {
       }
       direct.forEach(resolver::visit);
       return Optional.of(computing(List.copyOf(resolver.nodes.values())).distinct().toList());
-    } catch (ByssusClientException e) {
+    } catch (ByssusException | ByssusClientException e) {
       // The caller retries, and fires no timer until then.
       return Optional.empty();
     }
@@ -166,8 +169,8 @@ public final class TableFlow {
     return nodes.stream().flatMap(node -> node.flow.computing().stream());
   }
 
-  private static TableFamily family(TableGeneration generation) {
-    DefinitionName definition = generation.definition();
+  /** The family of a definition that reads or has a table. */
+  public static TableFamily family(DefinitionName definition) {
     return FAMILIES.stream()
         .filter(one -> one.kinds().stream().anyMatch(k -> k.name().equals(definition.kind())))
         .findFirst()
@@ -206,7 +209,7 @@ public final class TableFlow {
     void visit(TableGeneration generation) {
       if (TableInput.isDerived(generation.definition())
           && !nodes.containsKey(generation.number())) {
-        add(new Node(generation, family(generation).flow(generation, context)));
+        add(new Node(generation, family(generation.definition()).flow(generation, context)));
       }
     }
 

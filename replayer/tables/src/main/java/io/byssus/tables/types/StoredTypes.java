@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.expressions.JsonValues;
+import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.proto.definitions.v1.GenerationTypes;
 import io.byssus.tables.TableInput;
 import java.util.HashMap;
@@ -18,8 +19,6 @@ import java.util.TreeMap;
  * @param inputs the types of the tables that it reads, by {@link #name}
  */
 public record StoredTypes(TableType results, Map<String, TableType> inputs) {
-  /** Sixteen generations of this size fit into the control plane's record of a definition. */
-  private static final int MAX_BYTES = 128 << 10;
 
   public StoredTypes {
     inputs = Map.copyOf(inputs);
@@ -33,6 +32,12 @@ public record StoredTypes(TableType results, Map<String, TableType> inputs) {
   /** Reads a generation's types; empty if it has none, or none yet. */
   public static Optional<StoredTypes> of(Optional<GenerationDescription.Types> stored) {
     return stored.filter(types -> !types.results().isEmpty()).map(StoredTypes::parse);
+  }
+
+  /** Like the other, for a stored generation. */
+  public static Optional<StoredTypes> of(Generation generation) {
+    GenerationTypes types = generation.getTypes();
+    return of(Optional.of(new GenerationDescription.Types(types.getResults(), types.getInputs())));
   }
 
   private static StoredTypes parse(GenerationDescription.Types types) {
@@ -50,7 +55,8 @@ public record StoredTypes(TableType results, Map<String, TableType> inputs) {
     return inputs.getOrDefault(name(table), TableType.UNKNOWN);
   }
 
-  GenerationTypes toProto() {
+  /** The stored form. */
+  public GenerationTypes toProto() {
     var proto =
         GenerationTypes.newBuilder().setResults(JsonValues.Written.of(results.toJson()).json());
     if (!inputs.isEmpty()) {
@@ -58,13 +64,6 @@ public record StoredTypes(TableType results, Map<String, TableType> inputs) {
       inputs.forEach((name, type) -> json.put(name, type.toJson()));
       proto.setInputs(JsonValues.Written.of(json).json());
     }
-    GenerationTypes types = proto.build();
-    if (types.getSerializedSize() > MAX_BYTES) {
-      throw new IllegalStateException(
-          ("the column types of its tables and results have %d bytes; the limit is %d. Remove"
-                  + " unused columns with 'leaveOutColumns' in the change source")
-              .formatted(types.getSerializedSize(), MAX_BYTES));
-    }
-    return types;
+    return proto.build();
   }
 }

@@ -1,7 +1,7 @@
 package io.byssus.views.index;
 
 import io.byssus.proto.internal.v1.NamespaceEntry;
-import io.byssus.tables.ViewNames;
+import io.byssus.views.spec.ViewNames;
 
 /**
  * A generation of a view that can be queried.

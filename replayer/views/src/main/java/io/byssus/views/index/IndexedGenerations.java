@@ -10,8 +10,8 @@ import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.internal.v1.Cluster;
 import io.byssus.proto.internal.v1.NamespaceEntry;
 import io.byssus.tables.TableGeneration;
-import io.byssus.tables.ViewNames;
 import io.byssus.tables.types.StoredTypes;
+import io.byssus.views.spec.ViewNames;
 import io.byssus.views.spec.ViewSpec;
 import java.util.Map;
 import java.util.Optional;
@@ -113,11 +113,12 @@ public final class IndexedGenerations {
         generations
             .apply(names.view(), names.generation())
             .map(
-                found -> TableGeneration.of(new DefinitionName(ViewSpec.NAME, names.view()), found))
+                found ->
+                    new TableGeneration(new DefinitionName(ViewSpec.NAME, names.view()), found))
             .orElseThrow(() -> removed(names));
     return new IndexPlan(
         Definitions.readStored(view.yaml(), ViewSpec.KIND).indexes(),
-        StoredTypes.of(view.types()).map(StoredTypes::results));
+        StoredTypes.of(view.stored()).map(StoredTypes::results));
   }
 
   private static ByssusException removed(ViewNames names) {

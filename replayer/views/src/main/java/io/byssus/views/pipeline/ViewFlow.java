@@ -1,15 +1,14 @@
 package io.byssus.views.pipeline;
 
-import io.byssus.definitions.DefinitionName;
 import io.byssus.tables.TableGeneration;
-import io.byssus.tables.ViewNames;
 import io.byssus.tables.flow.FlowContext;
 import io.byssus.tables.flow.GenerationFlow;
+import io.byssus.tables.plan.GenerationPlan;
+import io.byssus.views.spec.ViewNames;
 import io.byssus.views.spec.ViewSource;
 import io.byssus.views.spec.ViewSpec;
 import io.byssus.views.spec.ViewStages;
 import java.util.List;
-import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
@@ -20,27 +19,26 @@ import org.apache.kafka.common.TopicPartition;
  * @param spec the definition's, with the generation's atomicity
  */
 public record ViewFlow(ViewSpec spec, ViewLayout layout, List<ViewSource> sources) {
-  /** Reads the generation's layout, and the definitions of the results that it reads. Blocks. */
+
+  /** Reads the generation's plan, and the definitions of the results that it reads. Blocks. */
   public static ViewFlow of(TableGeneration view, FlowContext context) {
-    return of(
-        view,
-        context,
-        (input, number) -> ViewSource.resultsExpire(context.generation(input, number).spec()));
+    return of(view, context.plan(view), context);
   }
 
-  /** Reads only the layout; {@code expires} is that of {@link ViewSource#of}. Blocks. */
-  public static ViewFlow of(
-      TableGeneration view, FlowContext context, BiPredicate<DefinitionName, Integer> expires) {
+  /** Like the other, for a generation whose plan is known. */
+  public static ViewFlow of(TableGeneration view, GenerationPlan plan, FlowContext context) {
     var defined = (ViewSpec) view.spec();
     var names = new ViewNames(context.clusterName(), view.definition().name(), view.number());
-    // A generation that began under format 2 has no layout.
-    ViewLayout layout =
-        context
-            .readImmutable(names.rowNamespace(), ViewLayout.KEY)
-            .map(ViewLayout::fromJson)
-            .orElse(ViewLayout.plain(defined));
+    ViewLayout layout = ViewLayout.of(plan, defined);
     ViewSpec spec = defined.withDefault(layout.atomicity());
-    return new ViewFlow(spec, layout, ViewSource.of(names, spec, view.inputs(), expires));
+    return new ViewFlow(
+        spec,
+        layout,
+        ViewSource.of(
+            names,
+            spec,
+            view.inputs(),
+            (input, number) -> ViewSource.resultsExpire(context.generation(input, number).spec())));
   }
 
   /**

@@ -1,8 +1,9 @@
 package io.byssus.views.pipeline;
 
-import io.byssus.client.Key;
-import io.byssus.expressions.JsonValues;
-import io.byssus.tables.cuts.Atomicity;
+import io.byssus.tables.plan.Atomicity;
+import io.byssus.tables.plan.GenerationPlan;
+import io.byssus.tables.plan.Weakness;
+import io.byssus.tables.types.StoredTypes;
 import io.byssus.tables.types.TableType;
 import io.byssus.views.spec.ViewSpec;
 import io.byssus.views.spec.ViewTable;
@@ -14,8 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The part of a generation's plan that does not follow from its definition. It is stored before the
- * first row is mirrored and never changes, because the stored references depend on it.
+ * A view's reading of its {@link GenerationPlan}. The stored references depend on it.
  *
  * @param joins the keys of {@link ViewSpec#allJoins}, in that order
  * @param keyIndex whether the generation maintains a {@link KeyIndex}
@@ -38,8 +38,6 @@ public record ViewLayout(
     String rowReason,
     Map<ViewTable, TableType> types,
     boolean marks) {
-  /** Its key among the mirrored rows. No row or reference has this key. */
-  public static final Key KEY = Key.of("layout", "joins");
 
   public ViewLayout {
     joins = List.copyOf(joins);
@@ -98,26 +96,17 @@ public record ViewLayout(
     return numbers.getOrDefault(table, NumberColumns.NONE);
   }
 
-  /** The stored form. */
-  public byte[] toJson() {
+  /** The plan of a generation with this layout, whose documents have {@code results}. */
+  public GenerationPlan toPlan(Optional<StoredTypes> results) {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("joins", joins.stream().map(ViewLayout::fields).toList());
     fields.put("key_index", keyIndex);
     fields.put("schemaless", schemaless);
-    if (hasNumbers()) {
-      fields.put("atomicity", atomicity.name());
-      fields.put("row_reason", rowReason);
-      fields.put(
-          "numbers",
-          numbers.entrySet().stream().map(each -> fields(each.getKey(), each.getValue())).toList());
-    }
-    if (!types.isEmpty()) {
-      fields.put("types", types.entrySet().stream().map(ViewLayout::fields).toList());
-    }
-    if (marks) {
-      fields.put("marks", true);
-    }
-    return JsonValues.write(fields);
+    fields.put(
+        "numbers",
+        numbers.entrySet().stream().map(each -> fields(each.getKey(), each.getValue())).toList());
+    fields.put("types", types.entrySet().stream().map(ViewLayout::fields).toList());
+    return new GenerationPlan(results, atomicity, Weakness.parse(rowReason), marks, fields);
   }
 
   private static Map<String, Object> fields(ViewTable table, NumberColumns columns) {
@@ -154,9 +143,12 @@ public record ViewLayout(
             .toList());
   }
 
-  /** Reads {@link #toJson}. */
-  public static ViewLayout fromJson(byte[] json) {
-    Map<String, Object> fields = JsonValues.readObject(json);
+  /** Reads {@link #toPlan}. A plan without decisions has the {@link #plain} layout. */
+  public static ViewLayout of(GenerationPlan plan, ViewSpec spec) {
+    Map<String, Object> fields = plan.decisions();
+    if (fields.isEmpty()) {
+      return plain(spec);
+    }
     Map<ViewTable, NumberColumns> numbers = new HashMap<>();
     for (Object each : (List<?>) fields.getOrDefault("numbers", List.of())) {
       Map<?, ?> table = (Map<?, ?>) each;
@@ -177,10 +169,10 @@ public record ViewLayout(
         (Boolean) fields.get("key_index"),
         texts(fields.getOrDefault("schemaless", List.of())),
         numbers,
-        Atomicity.valueOf((String) fields.getOrDefault("atomicity", Atomicity.ROW.name())),
-        (String) fields.getOrDefault("row_reason", ""),
+        plan.atomicity(),
+        plan.weakness().map(Weakness::toString).orElse(""),
         types,
-        (Boolean) fields.getOrDefault("marks", false));
+        plan.marks());
   }
 
   private static JoinKey joinKey(Map<?, ?> fields) {

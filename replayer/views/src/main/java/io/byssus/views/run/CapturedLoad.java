@@ -1,7 +1,7 @@
 package io.byssus.views.run;
 
+import io.byssus.engine.feed.SinkFeed;
 import io.byssus.runtime.kafka.Topics;
-import io.byssus.sinks.SinkFeed;
 import io.byssus.tables.ColumnUse;
 import io.byssus.tables.Probe;
 import io.byssus.tables.TableName;

@@ -1,20 +1,16 @@
 package io.byssus.views.run;
 
-import io.byssus.client.NamespaceNotFoundException;
 import io.byssus.definitions.DefinitionName;
-import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
-import io.byssus.definitions.yaml.Definitions;
-import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ColumnUse;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.TableName;
-import io.byssus.tables.ViewNames;
-import io.byssus.tables.cuts.Atomicity;
 import io.byssus.tables.cuts.CutInput;
 import io.byssus.tables.cuts.CutInputs;
-import io.byssus.tables.cuts.Weakness;
+import io.byssus.tables.flow.FlowContext;
 import io.byssus.tables.origin.Table;
+import io.byssus.tables.plan.Atomicity;
+import io.byssus.tables.plan.Weakness;
 import io.byssus.views.pipeline.UsedColumns;
 import io.byssus.views.pipeline.ViewLayout;
 import io.byssus.views.spec.ViewSpec;
@@ -24,9 +20,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Chooses a new generation's atomicity if its definition sets none, and whether it has marks. */
-record DefaultAtomicity(RunnableGeneration generation, Topics topics, ReplayerContext context) {
+record DefaultAtomicity(RunnableGeneration generation, FlowContext context) {
   /** The generation that a rebuild replaces. */
-  private record Served(ViewSpec spec, ViewLayout layout) {
+  record Served(ViewSpec spec, ViewLayout layout) {
     /** Whether it applies transactions, but reads results as they arrive, as format 4 did. */
     boolean ignoresMarks() {
       return spec.withDefault(layout.atomicity()).isTransactional()
@@ -36,9 +32,9 @@ record DefaultAtomicity(RunnableGeneration generation, Topics topics, ReplayerCo
   }
 
   /** Adds the choice to a layout. {@code tables} lacks those of a database that did not respond. */
-  ViewLayout choose(ViewLayout layout, Map<ViewTable, Table> tables) {
+  ViewLayout choose(ViewLayout layout, Map<ViewTable, Table> tables, Optional<Served> replaced) {
     Optional<Served> served =
-        served().filter(old -> old.spec.atomicity().equals(spec().atomicity()));
+        replaced.filter(old -> old.spec.atomicity().equals(spec().atomicity()));
     boolean marks = generation.typed() && served.filter(Served::ignoresMarks).isEmpty();
     ViewLayout chosen = layout;
     if (spec().atomicity().isEmpty()) {
@@ -56,27 +52,6 @@ record DefaultAtomicity(RunnableGeneration generation, Topics topics, ReplayerCo
     return (ViewSpec) generation.spec();
   }
 
-  private Optional<Served> served() {
-    ViewNames names = ViewInputs.names(generation, context);
-    return context
-        .client()
-        .definitions()
-        .get(ViewSpec.NAME, names.view())
-        .serving()
-        .map(
-            served -> {
-              ViewSpec old = Definitions.readStored(served.yaml(), ViewSpec.KIND);
-              var layouts =
-                  new LayoutStore(
-                      context, new ViewNames(names.cluster(), names.view(), served.number()));
-              try {
-                return new Served(old, layouts.read().orElse(ViewLayout.plain(old)));
-              } catch (NamespaceNotFoundException deleted) {
-                return new Served(old, ViewLayout.plain(old));
-              }
-            });
-  }
-
   /** One input with commits suffices for {@code transaction}, unless one can hold the view. */
   private ViewLayout byInputs(ViewLayout layout, Map<ViewTable, Table> tables) {
     var used = new UsedColumns(spec(), layout);
@@ -91,8 +66,7 @@ record DefaultAtomicity(RunnableGeneration generation, Topics topics, ReplayerCo
         uses.put(table.name(), used.of(table));
         Optional.ofNullable(tables.get(table)).ifPresent(one -> definitions.put(table.name(), one));
       }
-      CutInput input =
-          new CutInputs(topics, context).resolve(from, generation.inputs().get(from), uses);
+      CutInput input = new CutInputs(context).resolve(from, generation.inputs().get(from), uses);
       if (!input.sources().isEmpty()) {
         Optional<Weakness> objection = input.objection(definitions);
         if (objection.isPresent()) {

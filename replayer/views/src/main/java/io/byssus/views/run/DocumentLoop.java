@@ -1,11 +1,11 @@
 package io.byssus.views.run;
 
 import io.byssus.client.ByssusClientException;
+import io.byssus.engine.GroupMember;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.kafka.KafkaClients;
-import io.byssus.sinks.GroupMember;
-import io.byssus.tables.ViewNames;
 import io.byssus.views.pipeline.DocumentBuilder;
+import io.byssus.views.spec.ViewNames;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.byssus.views.run;
 
-import io.byssus.replayer.OffsetBackup;
-import io.byssus.replayer.streams.StreamsSettings;
+import io.byssus.engine.OffsetBackup;
+import io.byssus.engine.streams.StreamsSettings;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.TransactionalProducer;
 import io.byssus.tables.ComputedTime;
 import io.byssus.tables.RowKey;
-import io.byssus.tables.ViewNames;
 import io.byssus.views.pipeline.EmittedDocuments;
+import io.byssus.views.spec.ViewNames;
 import java.time.Clock;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,12 +1,12 @@
 package io.byssus.views.run;
 
 import com.google.protobuf.ByteString;
-import io.byssus.sinks.RefusedRow;
-import io.byssus.sinks.RowChange;
-import io.byssus.sinks.RowChanges;
-import io.byssus.sinks.SinkTarget;
-import io.byssus.sinks.Sweep;
-import io.byssus.sinks.TablePartition;
+import io.byssus.engine.feed.RefusedRow;
+import io.byssus.engine.feed.RowChange;
+import io.byssus.engine.feed.RowChanges;
+import io.byssus.engine.feed.SinkTarget;
+import io.byssus.engine.feed.Sweep;
+import io.byssus.engine.feed.TablePartition;
 import io.byssus.tables.TableRecord;
 import io.byssus.views.index.IndexPlan;
 import io.byssus.views.pipeline.RowIndexer.Changes;

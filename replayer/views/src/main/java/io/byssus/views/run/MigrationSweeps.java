@@ -1,12 +1,12 @@
 package io.byssus.views.run;
 
 import com.google.common.collect.Lists;
+import io.byssus.engine.feed.RefusedRow;
+import io.byssus.engine.feed.RowChanges;
+import io.byssus.engine.feed.SinkTarget;
+import io.byssus.engine.feed.Sweep;
+import io.byssus.engine.feed.TablePartition;
 import io.byssus.runtime.kafka.Topics;
-import io.byssus.sinks.RefusedRow;
-import io.byssus.sinks.RowChanges;
-import io.byssus.sinks.SinkTarget;
-import io.byssus.sinks.Sweep;
-import io.byssus.sinks.TablePartition;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.SnapshotRequest;

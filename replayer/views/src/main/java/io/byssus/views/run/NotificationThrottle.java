@@ -2,7 +2,7 @@ package io.byssus.views.run;
 
 import io.byssus.runtime.Await;
 import io.byssus.runtime.kafka.Topics;
-import io.byssus.tables.ViewNames;
+import io.byssus.views.spec.ViewNames;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package io.byssus.views.run;
 
+import io.byssus.engine.feed.RefusedRow;
+import io.byssus.engine.feed.RowChanges;
+import io.byssus.engine.feed.SinkTarget;
+import io.byssus.engine.feed.Sweep;
+import io.byssus.engine.feed.TablePartition;
 import io.byssus.runtime.ServiceLoop;
-import io.byssus.sinks.RefusedRow;
-import io.byssus.sinks.RowChanges;
-import io.byssus.sinks.SinkTarget;
-import io.byssus.sinks.Sweep;
-import io.byssus.sinks.TablePartition;
 import io.byssus.views.pipeline.PageFollower;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -9,7 +9,7 @@ import io.byssus.client.ReadOptions;
 import io.byssus.client.StoredRecord;
 import io.byssus.client.StreamedWriter;
 import io.byssus.client.WriterOptions;
-import io.byssus.sinks.PendingWrites;
+import io.byssus.engine.feed.PendingWrites;
 import io.byssus.views.pipeline.RowId;
 import io.byssus.views.pipeline.RowStore;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package io.byssus.views.run;
 
-import io.byssus.sinks.Sweep;
+import io.byssus.engine.feed.Sweep;
 import io.byssus.tables.RowKey;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -5,25 +5,25 @@ import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.definitions.family.WorkTopics;
+import io.byssus.engine.OffsetBackup;
+import io.byssus.engine.feed.ResultTopics;
 import io.byssus.proto.definitions.v1.Guarantee;
-import io.byssus.replayer.OffsetBackup;
 import io.byssus.runtime.kafka.TopicSpec;
 import io.byssus.runtime.kafka.Topics;
-import io.byssus.sinks.ResultTopics;
 import io.byssus.tables.ColumnUse;
-import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableName;
-import io.byssus.tables.TopicClock.Stage;
-import io.byssus.tables.ViewNames;
-import io.byssus.tables.cuts.Atomicity;
 import io.byssus.tables.cuts.CutInput;
 import io.byssus.tables.cuts.CutInputs;
 import io.byssus.tables.cuts.Mark;
-import io.byssus.tables.cuts.Weakness;
+import io.byssus.tables.flow.FlowContext;
+import io.byssus.tables.flow.GenerationFlow;
+import io.byssus.tables.plan.Atomicity;
+import io.byssus.tables.plan.Weakness;
 import io.byssus.views.pipeline.DocumentTemplate;
 import io.byssus.views.pipeline.UsedColumns;
-import io.byssus.views.pipeline.ViewLayout;
+import io.byssus.views.pipeline.ViewFlow;
 import io.byssus.views.pipeline.ViewPlan;
+import io.byssus.views.spec.ViewNames;
 import io.byssus.views.spec.ViewSource;
 import io.byssus.views.spec.ViewSpec;
 import io.byssus.views.spec.ViewStages;
@@ -47,32 +47,20 @@ import org.apache.kafka.common.TopicPartition;
  * @param sources the change sources and other definitions
  */
 record ViewInputs(ViewNames names, ViewSpec spec, ViewPlan plan, List<ViewSource> sources) {
-  /** Reads the stored layout, so the generation must have begun. */
+  /** Reads the stored plan, so the generation must have started. */
   static ViewInputs of(RunnableGeneration generation, ReplayerContext context) {
-    ViewNames names = names(generation, context);
-    var defined = (ViewSpec) generation.spec();
-    ViewLayout layout = new LayoutStore(context, names).read().orElse(ViewLayout.plain(defined));
-    ViewSpec spec = defined.withDefault(layout.atomicity());
-    return new ViewInputs(
-        names,
-        spec,
-        new ViewPlan(spec, layout),
-        sources(names, spec, generation.inputs(), context));
+    try (Topics topics = context.kafka().topics(context.clusterName())) {
+      var flows = FlowContext.of(context, topics);
+      return of(ViewFlow.of(flows.generation(generation.definition(), generation.number()), flows));
+    }
   }
 
-  /** Queries the control plane if the view reads results. */
-  private static List<ViewSource> sources(
-      ViewNames names,
-      ViewSpec spec,
-      Map<DefinitionName, Integer> inputs,
-      ReplayerContext context) {
-    return ViewSource.of(
-        names,
-        spec,
-        inputs,
-        (input, number) ->
-            ViewSource.resultsExpire(
-                TableGeneration.fetch(context.client().definitions(), input, number).spec()));
+  static ViewInputs of(ViewFlow flow) {
+    return new ViewInputs(
+        flow.sources().getFirst().view(),
+        flow.spec(),
+        new ViewPlan(flow.spec(), flow.layout()),
+        flow.sources());
   }
 
   /** The generations of the definitions whose results it reads. */
@@ -97,12 +85,7 @@ record ViewInputs(ViewNames names, ViewSpec spec, ViewPlan plan, List<ViewSource
 
   /** The topics of all stages. */
   WorkTopics workTopics() {
-    var work = new WorkTopics();
-    for (Stage stage :
-        ViewStages.of(spec, sources, sources, topic -> Topics.partitions(topic, 1))) {
-      stage.partitions().forEach(partition -> work.read(stage.group(), partition.topic()));
-    }
-    return work;
+    return GenerationFlow.workTopics(find -> ViewStages.of(spec, sources, sources, find));
   }
 
   UsedColumns columns() {
@@ -125,7 +108,8 @@ record ViewInputs(ViewNames names, ViewSpec spec, ViewPlan plan, List<ViewSource
           source,
           source.isDerived() && (source.expires() || !hasMarks())
               ? new CutInput(source.input(), source.indexedTopics(), uses, false, Set.of())
-              : new CutInputs(topics, context).resolve(source.input(), source.generation(), uses));
+              : new CutInputs(FlowContext.of(context, topics))
+                  .resolve(source.input(), source.generation(), uses));
     }
     return cuts;
   }
@@ -134,7 +118,7 @@ record ViewInputs(ViewNames names, ViewSpec spec, ViewPlan plan, List<ViewSource
   Guarantee guarantee(Collection<CutInput> cuts) {
     return spec.isTransactional()
         ? CutInputs.transactional(List.copyOf(cuts))
-        : CutInputs.guarantee(Atomicity.ROW, Weakness.parse(plan.layout().rowReason()));
+        : Atomicity.ROW.guarantee(Weakness.parse(plan.layout().rowReason()));
   }
 
   int partitions() {
@@ -156,18 +140,15 @@ record ViewInputs(ViewNames names, ViewSpec spec, ViewPlan plan, List<ViewSource
   /**
    * Creates the generation's topics, and returns the partitions of its documents. The topic for
    * dead letters is created with the first one.
-   *
-   * @param typed false if the generation began before cluster format 5, when dispatchers may
-   *     require the topic of pages even without joins
    */
-  List<TopicPartition> createTopics(Topics topics, boolean typed) {
+  List<TopicPartition> createTopics(Topics topics) {
     String documents = names.topics().topic(names.documents());
-    if (hasMarks()) {
-      topics.create(List.of(Mark.topic(names.topics())));
-    }
     List<TopicSpec> wanted = new ArrayList<>();
+    if (hasMarks()) {
+      wanted.add(Mark.topic(names.topics()));
+    }
     wanted.add(OffsetBackup.topic(names.application()));
-    if (spec.hasPages() || !typed) {
+    if (spec.hasPages()) {
       String pages = names.topics().topic(names.pages());
       wanted.add(new TopicSpec(pages, partitions(), ResultTopics.SETTINGS));
     }

@@ -1,40 +1,38 @@
 package io.byssus.views.run;
 
 import io.byssus.client.ByssusClientException;
-import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.NextWork;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.definitions.family.WorkTopics;
+import io.byssus.engine.GenerationRemoval;
+import io.byssus.engine.PlanAgreement;
+import io.byssus.engine.feed.NamespaceTarget;
+import io.byssus.engine.feed.ResultSink;
+import io.byssus.engine.feed.ResultTopics;
+import io.byssus.engine.streams.StreamsLoop;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.definitions.v1.Guarantee;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.definitions.v1.PartStatus.Role;
 import io.byssus.proto.internal.v1.GenerationReport;
-import io.byssus.replayer.streams.StreamsLoop;
-import io.byssus.replayer.streams.StreamsRemoval;
 import io.byssus.runtime.Meters;
 import io.byssus.runtime.PollInterval;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.config.ConfigException;
 import io.byssus.runtime.kafka.Topics;
-import io.byssus.sinks.NamespaceTarget;
-import io.byssus.sinks.ResultSink;
-import io.byssus.sinks.ResultTopics;
-import io.byssus.sinks.tracking.TrackerRun;
 import io.byssus.tables.SourceDatabases;
-import io.byssus.tables.TableInput;
 import io.byssus.tables.TopicClock;
 import io.byssus.tables.TopicClock.Stage;
-import io.byssus.tables.ViewNames;
 import io.byssus.tables.flow.FlowContext;
 import io.byssus.tables.flow.TableFlow;
+import io.byssus.tables.plan.GenerationPlan;
+import io.byssus.tables.plan.InputTypes;
 import io.byssus.tables.types.StoredTypes;
-import io.byssus.tables.types.TableType;
-import io.byssus.tables.types.TypeAgreement;
 import io.byssus.views.index.IndexPlan;
-import io.byssus.views.pipeline.DocumentType;
+import io.byssus.views.pipeline.ViewFlow;
+import io.byssus.views.spec.ViewNames;
 import io.byssus.views.spec.ViewSource;
 import io.byssus.views.spec.ViewSpec;
 import io.byssus.views.spec.ViewTable;
@@ -67,7 +65,8 @@ public final class ViewRun implements GenerationRun {
   private final SourceDatabases databases;
   private final ReplayerContext context;
   private final ResultSink sink;
-  private final TypeAgreement types;
+  private final InputTypes types;
+  private final PlanAgreement plans;
   private final Meters meters;
   private final ViewLag lag;
   private final ViewProblems problems;
@@ -85,7 +84,8 @@ public final class ViewRun implements GenerationRun {
   private ViewRun(RunnableGeneration generation, ReplayerContext context) {
     this.generation = generation;
     this.spec = (ViewSpec) generation.spec();
-    this.types = new TypeAgreement(generation, context);
+    this.types = new InputTypes(generation, context);
+    this.plans = new PlanAgreement(generation, context);
     this.databases = types.databases();
     this.problems = new ViewProblems(spec, databases);
     this.names = ViewInputs.names(generation, context);
@@ -120,19 +120,10 @@ public final class ViewRun implements GenerationRun {
   /** Removes the generation's topics, groups and namespaces. */
   public static void remove(RunnableGeneration generation, ReplayerContext context) {
     ViewNames names = ViewInputs.names(generation, context);
-    ViewSpec spec = (ViewSpec) generation.spec();
-    List<DefinitionName> inputs = spec.tables().map(ViewTable::input).distinct().toList();
-    // Whether an input's rows expire is unknown here, because its generation may be gone.
-    inputs.stream()
-        .filter(TableInput::isDerived)
-        .forEach(input -> TrackerRun.remove(ViewSource.copier(names, input), context));
-    var groups = new ArrayList<>(names.groups(inputs.stream().map(ViewSource::id)));
-    var namespaces = new ArrayList<>(List.of(names.documentNamespace(), names.rowNamespace()));
-    if (!spec.indexes().isEmpty()) {
-      groups.add(names.indexGroup());
-      namespaces.add(names.indexNamespace());
-    }
-    StreamsRemoval.remove(context, names.application(), groups, namespaces);
+    GenerationRemoval.remove(
+        context,
+        names.application(),
+        List.of(names.documentNamespace(), names.rowNamespace(), names.indexNamespace()));
   }
 
   private void registerMeters() {
@@ -172,7 +163,7 @@ public final class ViewRun implements GenerationRun {
       documents.setProgress("first load, which needs all results of " + String.join(", ", derived));
     }
     GenerationReport.Builder report = GenerationReport.newBuilder();
-    types.addTo(report);
+    plans.addTo(report);
     report.setGuarantee(
         tasks.map(running -> running.guarantee).orElse(Guarantee.getDefaultInstance()));
     tasks.ifPresent(
@@ -217,22 +208,21 @@ public final class ViewRun implements GenerationRun {
 
   private void run() {
     topics = context.kafka().topics(context.clusterName());
-    new FirstLayout(generation, context, types, problems).storeLayout(topics, isServed());
+    var flows = FlowContext.of(context, topics);
+    GenerationPlan agreed =
+        plans.agree(topics, new ViewPlanner(generation, types, problems, flows)::plan);
     refused = false;
-    ViewInputs inputs = ViewInputs.of(generation, context);
-    Optional<TableType> documents =
-        types
-            .agree(
-                () ->
-                    new StoredTypes(
-                        DocumentType.of(spec, inputs.plan().layout().types()), Map.of()))
-            .map(StoredTypes::results);
+    ViewInputs inputs =
+        ViewInputs.of(
+            ViewFlow.of(
+                flows.generation(generation.definition(), generation.number()), agreed, flows));
+    NamespaceTarget.create(context.client(), names.rowNamespace());
     if (!spec.indexes().isEmpty() && indexes.isEmpty()) {
       NamespaceTarget.create(context.client(), names.indexNamespace());
-      var plan = new IndexPlan(spec.indexes(), documents);
+      var plan = new IndexPlan(spec.indexes(), agreed.types().map(StoredTypes::results));
       indexes = Optional.of(new IndexRun(names, plan, context, () -> !isServed()));
     }
-    List<TopicPartition> results = inputs.createTopics(topics, generation.typed());
+    List<TopicPartition> results = inputs.createTopics(topics);
     ViewTasks running = new ViewTasks(inputs, databases, topics, context, () -> !isServed());
     tasks = Optional.of(running);
     running.onMirrored(loop::wakeUp);

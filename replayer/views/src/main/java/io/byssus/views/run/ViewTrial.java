@@ -10,8 +10,8 @@ import io.byssus.proto.definitions.v1.TryDefinitionResponse;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.SourceDatabases;
 import io.byssus.tables.SourceWeights;
+import io.byssus.tables.plan.InputTypes;
 import io.byssus.tables.trial.TrialRows;
-import io.byssus.tables.types.TypeAgreement;
 import io.byssus.views.index.IndexPlan;
 import io.byssus.views.pipeline.DocumentBuilder;
 import io.byssus.views.pipeline.DocumentTemplate;
@@ -65,10 +65,10 @@ public final class ViewTrial {
   public static TryDefinitionResponse run(TrialTask task, ReplayerContext context)
       throws IOException {
     var spec = (ViewSpec) task.generation().spec();
-    var agreement = new TypeAgreement(task.generation(), context);
-    SourceDatabases databases = agreement.databases().after(task.newInputs());
+    var inputs = new InputTypes(task.generation(), context);
+    SourceDatabases databases = inputs.databases().after(task.newInputs());
     ViewCatalog catalog = ViewCatalog.read(spec, databases);
-    var types = catalog.types(agreement::results);
+    var types = catalog.types(inputs::results);
     ViewLayout layout = catalog.layout(task.yaml(), types);
     if (task.checkOnly()) {
       return TryDefinitionResponse.getDefaultInstance();

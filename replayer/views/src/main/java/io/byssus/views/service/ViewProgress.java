@@ -4,7 +4,6 @@ import io.byssus.clustermap.ControlPlaneClient;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.DispatcherContext;
 import io.byssus.definitions.family.StoredGenerations;
-import io.byssus.definitions.yaml.Definitions;
 import io.byssus.model.ByssusException;
 import io.byssus.proto.definitions.v1.Freshness;
 import io.byssus.proto.definitions.v1.Generation;
@@ -18,13 +17,14 @@ import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableInput;
+import io.byssus.tables.TableKind.Trait;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TopicClock;
 import io.byssus.tables.TopicClock.Stage;
-import io.byssus.tables.ViewNames;
 import io.byssus.tables.flow.FlowContext;
 import io.byssus.tables.flow.StopCheck;
 import io.byssus.views.pipeline.ViewFlow;
+import io.byssus.views.spec.ViewNames;
 import io.byssus.views.spec.ViewSource;
 import io.byssus.views.spec.ViewSpec;
 import io.byssus.views.spec.ViewStages;
@@ -54,14 +54,13 @@ public final class ViewProgress {
   private final TableGeneration view;
   private final FlowContext flows;
 
-  ViewProgress(
-      Topics topics, DispatcherContext context, ExpiringInputs expiring, TableGeneration view) {
+  ViewProgress(Topics topics, DispatcherContext context, TableGeneration view) {
     this.topics = topics;
     this.kafka = context.kafka();
     this.controlPlane = context.controlPlane();
     this.view = view;
     this.flows = FlowContext.of(context, topics);
-    var flow = ViewFlow.of(view, flows, expiring::expires);
+    var flow = ViewFlow.of(view, flows);
     this.spec = flow.spec();
     this.sources = flow.sources();
     this.readsMarks = flow.layout().marks();
@@ -196,13 +195,14 @@ public final class ViewProgress {
   }
 
   private boolean hasCommits(ViewSource source) {
+    TableGeneration input = flows.generation(source.input(), source.generation());
     if (source.isDerived()) {
-      return readsMarks && !source.expires() && topics.describe(source.topics().cuts()).isPresent();
+      return readsMarks
+          && !source.expires()
+          && Trait.ATOMICITY.holdsFor(source.input())
+          && flows.plan(input).marks();
     }
-    return ExpiringInputs.generation(controlPlane, source.input(), source.generation())
-        .map(Generation::getYaml)
-        .filter(yaml -> Definitions.readStored(yaml, ChangeSourceSpec.KIND).origin().hasCommits())
-        .isPresent();
+    return ((ChangeSourceSpec) input.spec()).origin().hasCommits();
   }
 
   /** The check for holds of a wait that starts now. */

@@ -28,12 +28,12 @@ import io.byssus.runtime.Rpcs;
 import io.byssus.runtime.access.Caller;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.TableGeneration;
-import io.byssus.tables.ViewNames;
 import io.byssus.tables.flow.HeldException;
 import io.byssus.tables.subscriptions.SubscriptionHost;
 import io.byssus.views.index.IndexQuery;
 import io.byssus.views.index.IndexSearch;
 import io.byssus.views.index.IndexedGenerations;
+import io.byssus.views.spec.ViewNames;
 import io.byssus.views.spec.ViewSource;
 import io.byssus.views.spec.ViewSpec;
 import io.grpc.BindableService;
@@ -64,7 +64,6 @@ public final class ViewService implements BindableService, AutoCloseable {
 
   private final DispatcherContext dispatcher;
   private final StoredGenerations views;
-  private final ExpiringInputs expiring;
   private final Supplier<String> cluster;
   private final SubscriptionHost subscriptions;
   private final ExecutorService threads = Threads.pool("view-progress", MOST_CALLS, 0);
@@ -83,7 +82,6 @@ public final class ViewService implements BindableService, AutoCloseable {
   public ViewService(DispatcherContext context) {
     this.dispatcher = context;
     this.views = context.generations(ViewSpec.NAME);
-    this.expiring = new ExpiringInputs(context.controlPlane());
     this.cluster = context::clusterName;
     this.subscriptions = SubscriptionHost.of(context);
     this.indexed =
@@ -91,8 +89,9 @@ public final class ViewService implements BindableService, AutoCloseable {
             context.map(),
             views::find,
             (view, number) ->
-                ExpiringInputs.generation(
-                    context.controlPlane(), new DefinitionName(ViewSpec.NAME, view), number),
+                TableGeneration.find(
+                        context.controlPlane(), new DefinitionName(ViewSpec.NAME, view), number)
+                    .map(TableGeneration::stored),
             lookups);
     this.search = new IndexSearch(context.reads(), filters);
   }
@@ -248,8 +247,8 @@ public final class ViewService implements BindableService, AutoCloseable {
     try {
       String name = cluster.get();
       var serving =
-          TableGeneration.of(new DefinitionName(ViewSpec.NAME, view), views.findRunning(view));
-      var progress = new ViewProgress(topics(name), dispatcher, expiring, serving);
+          new TableGeneration(new DefinitionName(ViewSpec.NAME, view), views.findRunning(view));
+      var progress = new ViewProgress(topics(name), dispatcher, serving);
       return answer.of(progress, waits);
     } catch (InterruptedException | InterruptException e) {
       throw new ByssusException(ErrorCode.SHUTTING_DOWN, "this dispatcher is stopping", e);

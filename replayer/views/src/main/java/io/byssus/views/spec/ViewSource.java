@@ -1,13 +1,12 @@
 package io.byssus.views.spec;
 
 import io.byssus.definitions.DefinitionName;
-import io.byssus.sinks.tracking.ExpiringCopy;
+import io.byssus.engine.tracking.ExpiringCopy;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.DerivedTable;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TopicClock.Stage;
-import io.byssus.tables.ViewNames;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

@@ -12,11 +12,10 @@ import io.byssus.proto.definitions.v1.Endpoint;
 import io.byssus.runtime.config.Section;
 import io.byssus.runtime.config.Setting;
 import io.byssus.runtime.config.SettingTree;
-import io.byssus.sinks.SinkSpec;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.DerivedTable;
 import io.byssus.tables.TableInput;
-import io.byssus.tables.cuts.Atomicity;
+import io.byssus.tables.plan.Atomicity;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,7 +48,7 @@ public record ViewSpec(
     Optional<Atomicity> atomicity)
     implements DerivedTable {
   /** The name of the kind. */
-  public static final String NAME = SinkSpec.VIEW;
+  public static final String NAME = TableInput.VIEW;
 
   /** Its kind. */
   public static final DefinitionKind<ViewSpec> KIND = checked(TableCheck.NONE);

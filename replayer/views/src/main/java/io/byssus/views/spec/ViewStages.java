@@ -1,7 +1,6 @@
 package io.byssus.views.spec;
 
 import io.byssus.tables.TopicClock.Stage;
-import io.byssus.tables.ViewNames;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.byssus.views.pipeline;
 
-import io.byssus.tables.ViewNames;
+import io.byssus.views.spec.ViewNames;
 import io.byssus.views.spec.ViewSource;
 import io.byssus.views.spec.ViewSpec;
 import io.byssus.views.spec.ViewStages;

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.byssus.definitions.yaml.Definitions;
+import io.byssus.engine.feed.RowChange;
+import io.byssus.engine.feed.Sweep;
 import io.byssus.runtime.config.ConfigException;
-import io.byssus.sinks.RowChange;
-import io.byssus.sinks.Sweep;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableRecord;
 import io.byssus.tables.mysql.DatabaseConnection.Engine;

@@ -4,16 +4,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.byssus.definitions.yaml.Definitions;
+import io.byssus.engine.feed.RefusedRow;
+import io.byssus.engine.feed.RowChange;
+import io.byssus.engine.feed.RowChanges;
+import io.byssus.engine.feed.Sweep;
+import io.byssus.engine.feed.TablePartition;
 import io.byssus.model.Formats;
-import io.byssus.sinks.RefusedRow;
-import io.byssus.sinks.RowChange;
-import io.byssus.sinks.RowChanges;
-import io.byssus.sinks.Sweep;
-import io.byssus.sinks.TablePartition;
+import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.SourceDatabases;
 import io.byssus.tables.SourceWeights;
 import io.byssus.tables.TableName;
+import io.byssus.tables.plan.GenerationPlan;
 import io.byssus.tables.types.TableType;
 import io.byssus.views.pipeline.Affected;
 import io.byssus.views.pipeline.DocumentBuilder;
@@ -73,7 +75,16 @@ final class LocalView implements AutoCloseable {
         format >= Formats.OLDEST_RUNNING
             ? catalog.layout(yaml, catalog.types(input -> results))
             : ReleasedLayouts.of(catalog, yaml, format);
-    plan = new ViewPlan(spec, ViewLayout.fromJson(layout.toJson()));
+    plan =
+        new ViewPlan(
+            spec,
+            ViewLayout.of(
+                GenerationPlan.stored(
+                        Generation.newBuilder()
+                            .setPlan(layout.toPlan(Optional.empty()).toProposal().getPlan())
+                            .build())
+                    .orElseThrow(),
+                spec));
     pages = new PageFollower(plan, store, this::take, PAGE_SIZE);
     template = new DocumentTemplate(spec, Optional.empty(), layout);
     builder = new DocumentBuilder(plan, store, template);

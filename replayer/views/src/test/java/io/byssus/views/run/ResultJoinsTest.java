@@ -7,11 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.byssus.definitions.yaml.Definitions;
+import io.byssus.engine.feed.RowChange;
 import io.byssus.expressions.JsonValues;
 import io.byssus.expressions.ValueType;
 import io.byssus.model.Formats;
 import io.byssus.runtime.config.ConfigException;
-import io.byssus.sinks.RowChange;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.LargeValues;
 import io.byssus.tables.RowKey;

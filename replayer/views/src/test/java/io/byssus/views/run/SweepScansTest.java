@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.byssus.clustermap.Threads;
+import io.byssus.engine.feed.Sweep;
 import io.byssus.runtime.Await;
-import io.byssus.sinks.Sweep;
 import io.byssus.tables.RowKey;
 import io.byssus.views.pipeline.RowId;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package io.byssus.views.run;
 
 import com.google.protobuf.ByteString;
+import io.byssus.engine.feed.RowChange;
+import io.byssus.engine.feed.Sweep;
 import io.byssus.expressions.JsonValues;
-import io.byssus.sinks.RowChange;
-import io.byssus.sinks.Sweep;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableRecord;
 import io.byssus.views.run.RandomSchema.Table;

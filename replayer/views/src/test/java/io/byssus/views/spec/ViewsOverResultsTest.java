@@ -11,7 +11,6 @@ import io.byssus.definitions.yaml.CheckedDefinition;
 import io.byssus.definitions.yaml.Definitions;
 import io.byssus.runtime.config.ConfigException;
 import io.byssus.runtime.config.ConfigProblem;
-import io.byssus.tables.ViewNames;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

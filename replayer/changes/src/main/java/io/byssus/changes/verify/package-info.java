@@ -1,5 +1,0 @@
-/**
- * Compares mirrors with their tables while both change, and has rows that differ read anew. Start
- * reading at {@link io.byssus.changes.verify.TableComparison}.
- */
-package io.byssus.changes.verify;

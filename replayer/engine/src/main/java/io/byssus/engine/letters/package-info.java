@@ -1,0 +1,2 @@
+/** Writes and reads dead letters. */
+package io.byssus.engine.letters;

@@ -1,0 +1,33 @@
+package io.byssus.engine.streams;
+
+import java.time.Duration;
+import org.apache.kafka.streams.processor.internals.StreamThread;
+
+/**
+ * Shortens the polls of a Kafka Streams thread while it has uncommitted input. The thread commits
+ * only between polls, so the last records of a burst would otherwise wait for a whole empty poll.
+ * Input from another definition always arrives in bursts. Not thread-safe.
+ */
+final class PollTimeout {
+  static final Duration SHORT = Duration.ofMillis(15);
+
+  private boolean recent;
+  private long commitDueNanos;
+
+  /** Notes that a poll has returned records. */
+  void received(long nowNanos) {
+    recent = true;
+    commitDueNanos = nowNanos + StreamsSettings.COMMIT_INTERVAL.toNanos();
+  }
+
+  /** The timeout of a poll that Kafka Streams requests. */
+  Duration of(Duration requested, long nowNanos) {
+    // A closing thread polls without a timeout until a rebalance ends, which needs a broker.
+    if (Thread.currentThread() instanceof StreamThread thread
+        && thread.state() == StreamThread.State.PENDING_SHUTDOWN) {
+      return SHORT;
+    }
+    recent &= nowNanos - commitDueNanos <= 0;
+    return recent && requested.compareTo(SHORT) > 0 ? SHORT : requested;
+  }
+}

@@ -1,5 +1,0 @@
-/**
- * How replayers run applications of Kafka Streams, whichever family they belong to. Start with
- * {@link io.byssus.replayer.streams.StreamsLoop}.
- */
-package io.byssus.replayer.streams;

@@ -1,5 +1,0 @@
-/**
- * Turns the topic of a table into the real changes of its rows. Start at {@link
- * io.byssus.sinks.tracking.RowTracker}.
- */
-package io.byssus.sinks.tracking;
