@@ -12,7 +12,7 @@ import io.byssus.proto.definitions.v1.TryDefinitionResponse;
 import io.byssus.proto.signals.v1.SignalServiceGrpc;
 import io.byssus.signals.forget.ForgetRequestWriter;
 import io.byssus.signals.forget.ForgottenUsers;
-import io.byssus.signals.run.SignalResources;
+import io.byssus.signals.plan.SignalResources;
 import io.byssus.signals.run.SignalRun;
 import io.byssus.signals.service.EventTopics;
 import io.byssus.signals.service.SignalService;

@@ -10,6 +10,7 @@ import io.byssus.kafka.EmbeddedKafka;
 import io.byssus.kafka.KafkaAdmin;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
+import io.byssus.model.Formats;
 import io.byssus.proto.internal.v1.Cluster;
 import io.byssus.proto.internal.v1.LogIdentity;
 import io.byssus.proto.log.v1.Barrier;
@@ -146,7 +147,7 @@ final class LogProvisionerTest {
     for (List<ConsumerRecord<byte[], byte[]>> records : read("fresh.wal")) {
       assertEquals(1, records.size());
       LogRecord first = LogRecord.parseFrom(records.get(0).value());
-      assertEquals(1, first.getFormatVersion());
+      assertEquals(Formats.OLDEST_RUNNING, first.getFormatVersion());
       assertEquals("id-of-fresh", first.getIncarnationStart().getClusterId());
       assertEquals(1, first.getIncarnationStart().getIncarnation());
       assertTrue(first.getWriterTimeMs() > 0);

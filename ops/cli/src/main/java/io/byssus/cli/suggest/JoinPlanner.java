@@ -3,7 +3,7 @@ package io.byssus.cli.suggest;
 import io.byssus.tables.TableName;
 import io.byssus.tables.origin.Table;
 import io.byssus.tables.origin.Table.ForeignKey;
-import io.byssus.views.run.JoinResolver;
+import io.byssus.views.plan.JoinResolver;
 import io.byssus.views.spec.ViewJoin;
 import io.byssus.views.spec.ViewTable;
 import java.util.ArrayList;

@@ -1,8 +1,9 @@
 package io.byssus.systemtests.compat;
 
-import com.google.common.collect.Sets;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.collect.Sets;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.Consistency;
 import io.byssus.client.ReadOptions;

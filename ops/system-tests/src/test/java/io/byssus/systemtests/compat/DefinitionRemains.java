@@ -1,43 +1,15 @@
 package io.byssus.systemtests.compat;
 
-import static io.byssus.systemtests.compat.ClusterSnapshot.assertSameLines;
-import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import com.google.common.collect.Sets;
+
 import io.byssus.client.ByssusClient;
-import io.byssus.client.Key;
-import io.byssus.client.MergeQueueClient;
 import io.byssus.client.RefusedException;
-import io.byssus.client.admin.Quota;
-import io.byssus.client.definitions.AppliedDefinition;
-import io.byssus.client.definitions.DefinitionChange;
 import io.byssus.client.definitions.DefinitionDescription;
-import io.byssus.client.mergequeue.QueueStatus;
-import io.byssus.client.operations.OperationDescription;
-import io.byssus.client.operations.OperationState;
-import io.byssus.cluster.ClusterProcesses;
 import io.byssus.model.ErrorCode;
-import io.byssus.model.Formats;
-import io.byssus.systemtests.ReleasedBuild;
-import io.byssus.systemtests.Retryable;
 import io.byssus.systemtests.TestCluster;
-import io.byssus.testkit.TestJvm;
-import io.grpc.StatusRuntimeException;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.List;
-import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
-import org.awaitility.Awaitility;
-import org.awaitility.core.ThrowingRunnable;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -45,7 +17,8 @@ import java.util.stream.Stream;
 /** Deletes a cluster's definitions, and finds what they have left. */
 final class DefinitionRemains {
   /** Matches the names of the families' topics, groups and state folders. */
-  private static final Pattern OWNED = Pattern.compile("test\\.(changes|sink|signals|views|merge-queue)\\.|^generation ");
+  private static final Pattern OWNED =
+      Pattern.compile("test\\.(changes|sink|signals|views|merge-queue)\\.|^generation ");
 
   private DefinitionRemains() {}
 

@@ -236,7 +236,6 @@ final class DefinitionsUpgradeTest {
         });
   }
 
-
   private String definitions() {
     return graph.map(GraphWorkload::definitions).orElse("")
         + workload.definitions().replace(SOURCE_TABLES, SOURCE_TABLES + sourceSettings);
@@ -379,7 +378,6 @@ final class DefinitionsUpgradeTest {
   private static Set<String> untouched(Set<String> records) {
     return Sets.filter(records, record -> !record.matches(CHANGED_RECORD));
   }
-
 
   private static void await(String what, ThrowingRunnable assertion) {
     Awaitility.await(what)

@@ -4,6 +4,7 @@ import io.byssus.client.ByssusClientException;
 import io.byssus.clustermap.health.SkippedChanges;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.engine.OffsetBackup;
+import io.byssus.signals.plan.SignalNames;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -28,7 +29,7 @@ final class CopyLosses {
     this.context = context;
   }
 
-  /** Skips the losses from before the generation, which {@link LostEvents} has judged. */
+  /** Skips the losses from before the generation, which {@code LostEvents} has judged. */
   void store(List<String> warnings) {
     handled.retainAll(warnings);
     try {

@@ -9,6 +9,8 @@ import io.byssus.runtime.kafka.TopicReader;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.forget.ForgottenUsers;
 import io.byssus.signals.forget.ForgottenUsers.Request;
+import io.byssus.signals.plan.SignalDecisions;
+import io.byssus.signals.plan.SignalNames;
 import io.byssus.signals.spec.AggregateSpec;
 import io.byssus.signals.spec.SessionSpec;
 import io.byssus.signals.spec.SignalKey;

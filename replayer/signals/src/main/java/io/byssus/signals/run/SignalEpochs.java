@@ -8,6 +8,8 @@ import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.epochs.EpochPlan;
 import io.byssus.signals.epochs.OwnerLoop;
+import io.byssus.signals.plan.AtomicityDecider;
+import io.byssus.signals.plan.SignalNames;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.SegmentSpec;
 import io.byssus.signals.topology.SignalPlan;

@@ -5,6 +5,7 @@ import io.byssus.engine.OffsetBackup;
 import io.byssus.engine.feed.ResultSink;
 import io.byssus.engine.streams.StreamsLoop;
 import io.byssus.runtime.Meters;
+import io.byssus.signals.plan.SignalNames;
 import io.byssus.signals.topology.EventCounts;
 import io.byssus.tables.TopicClock;
 import java.time.Clock;

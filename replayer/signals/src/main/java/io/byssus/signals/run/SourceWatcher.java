@@ -1,6 +1,7 @@
 package io.byssus.signals.run;
 
 import io.byssus.runtime.kafka.Topics;
+import io.byssus.signals.plan.NeededOffsets;
 import io.byssus.signals.topology.SignalPlan;
 import java.time.Clock;
 import java.time.Duration;

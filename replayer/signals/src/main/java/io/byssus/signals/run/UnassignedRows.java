@@ -8,6 +8,7 @@ import io.byssus.client.NamespaceNotFoundException;
 import io.byssus.client.ReadOptions;
 import io.byssus.model.ErrorValue;
 import io.byssus.proto.internal.v1.GenerationReport;
+import io.byssus.signals.plan.SignalNames;
 import io.byssus.signals.spec.AggregateSpec;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.SignalKey;

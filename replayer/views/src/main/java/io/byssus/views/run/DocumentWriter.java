@@ -7,6 +7,7 @@ import io.byssus.runtime.kafka.TransactionalProducer;
 import io.byssus.tables.ComputedTime;
 import io.byssus.tables.RowKey;
 import io.byssus.views.pipeline.EmittedDocuments;
+import io.byssus.views.rows.FilterFailureStore;
 import io.byssus.views.spec.ViewNames;
 import java.time.Clock;
 import java.util.Collection;

@@ -10,6 +10,7 @@ import io.byssus.proto.definitions.v1.PartStatus.Role;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.views.index.IndexPlan;
 import io.byssus.views.pipeline.RowIndexer;
+import io.byssus.views.rows.StoredRows;
 import io.byssus.views.spec.ViewNames;
 import java.time.Duration;
 import java.util.List;

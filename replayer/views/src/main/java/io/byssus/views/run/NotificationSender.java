@@ -25,7 +25,7 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 /** Writes notifications, and references that are still to be followed, into their topics. */
-final class NotificationSender implements Notifications, AutoCloseable {
+public final class NotificationSender implements Notifications, AutoCloseable {
   /** Compaction must not take it for a deletion. */
   private static final byte[] NOTIFIED = new byte[0];
 
@@ -44,7 +44,7 @@ final class NotificationSender implements Notifications, AutoCloseable {
   /**
    * @param partitions of either topic
    */
-  NotificationSender(KafkaClients kafka, ViewNames names, int partitions) {
+  public NotificationSender(KafkaClients kafka, ViewNames names, int partitions) {
     this.producer =
         kafka.producer(
             names.prefix() + "notifications", Map.of("batch.size", 1 << 16, "linger.ms", 50));
@@ -68,7 +68,7 @@ final class NotificationSender implements Notifications, AutoCloseable {
   }
 
   /** Has documents written anew, whatever was written before; returns when that is durable. */
-  void force(Collection<RowKey> documents) {
+  public void force(Collection<RowKey> documents) {
     await(
         documents.stream()
             .map(id -> send(notifications, id, DocumentRecords.key(id), FORCED))

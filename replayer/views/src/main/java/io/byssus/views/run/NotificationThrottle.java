@@ -12,7 +12,7 @@ import org.apache.kafka.common.TopicPartition;
  * Paces whatever notifies documents in bulk by the progress of the workers, so that other changes
  * never queue behind much of it. For one thread.
  */
-final class NotificationThrottle {
+public final class NotificationThrottle {
   /** Of a partition; worked off in a fraction of a second. */
   private static final long MOST_WAITING = 500;
 
@@ -20,7 +20,7 @@ final class NotificationThrottle {
   private static final long MAX_EXTRA_POLL_NANOS = Duration.ofMillis(500).toNanos();
 
   /** About so many notifications follow each wait. */
-  static final int BATCH = 1_000;
+  public static final int BATCH = 1_000;
 
   private static final long MOST_CREDIT = 20_000;
 
@@ -31,7 +31,7 @@ final class NotificationThrottle {
   /** Notifications that may pass without a wait. */
   private long credit;
 
-  NotificationThrottle(Topics topics, ViewNames names, int partitions) {
+  public NotificationThrottle(Topics topics, ViewNames names, int partitions) {
     this.topics = topics;
     this.workers = names.workers();
     this.partitions = Topics.partitions(names.notifications(), partitions);
@@ -43,7 +43,7 @@ final class NotificationThrottle {
    * waiting for ever. Where others have much waiting, the caller may add half as much before it
    * waits again.
    */
-  void sent(int notifications) throws InterruptedException {
+  public void sent(int notifications) throws InterruptedException {
     credit -= notifications;
     if (credit > 0) {
       return;

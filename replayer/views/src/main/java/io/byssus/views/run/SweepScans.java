@@ -2,6 +2,8 @@ package io.byssus.views.run;
 
 import io.byssus.engine.feed.Sweep;
 import io.byssus.tables.RowKey;
+import io.byssus.views.rows.KeyScan;
+import io.byssus.views.rows.RowTarget;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -46,16 +46,16 @@ import org.apache.kafka.common.TopicPartition;
  * @param plan made of it
  * @param sources the change sources and other definitions
  */
-record ViewInputs(ViewNames names, ViewSpec spec, ViewPlan plan, List<ViewSource> sources) {
+public record ViewInputs(ViewNames names, ViewSpec spec, ViewPlan plan, List<ViewSource> sources) {
   /** Reads the stored plan, so the generation must have started. */
-  static ViewInputs of(RunnableGeneration generation, ReplayerContext context) {
+  public static ViewInputs of(RunnableGeneration generation, ReplayerContext context) {
     try (Topics topics = context.kafka().topics(context.clusterName())) {
       var flows = FlowContext.of(context, topics);
       return of(ViewFlow.of(flows.generation(generation.definition(), generation.number()), flows));
     }
   }
 
-  static ViewInputs of(ViewFlow flow) {
+  public static ViewInputs of(ViewFlow flow) {
     return new ViewInputs(
         flow.sources().getFirst().view(),
         flow.spec(),
@@ -76,7 +76,7 @@ record ViewInputs(ViewNames names, ViewSpec spec, ViewPlan plan, List<ViewSource
   }
 
   /** What makes its documents. */
-  DocumentTemplate template(ReplayerContext context) {
+  public DocumentTemplate template(ReplayerContext context) {
     return new DocumentTemplate(
         spec,
         spec.function().map(name -> context.classes().create(DocumentFunction.class, name)),
@@ -121,7 +121,7 @@ record ViewInputs(ViewNames names, ViewSpec spec, ViewPlan plan, List<ViewSource
         : Atomicity.ROW.guarantee(Weakness.parse(plan.layout().rowReason()));
   }
 
-  int partitions() {
+  public int partitions() {
     return spec.partitions();
   }
 

@@ -32,6 +32,8 @@ import io.byssus.tables.plan.InputTypes;
 import io.byssus.tables.types.StoredTypes;
 import io.byssus.views.index.IndexPlan;
 import io.byssus.views.pipeline.ViewFlow;
+import io.byssus.views.plan.ViewPlanner;
+import io.byssus.views.plan.ViewProblems;
 import io.byssus.views.spec.ViewNames;
 import io.byssus.views.spec.ViewSource;
 import io.byssus.views.spec.ViewSpec;

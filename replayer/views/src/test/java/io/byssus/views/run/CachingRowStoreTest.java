@@ -13,6 +13,7 @@ import io.byssus.views.pipeline.RowStore;
 import io.byssus.views.pipeline.RowStore.Referring;
 import io.byssus.views.pipeline.RowStore.RowWrite;
 import io.byssus.views.pipeline.RowStore.StoredRow;
+import io.byssus.views.rows.MemoryRows;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

@@ -13,6 +13,7 @@ import io.byssus.tables.origin.Column;
 import io.byssus.tables.origin.ColumnType;
 import io.byssus.tables.origin.ColumnType.Kind;
 import io.byssus.tables.origin.Table;
+import io.byssus.views.plan.CatalogCheck;
 import io.byssus.views.spec.ViewSpec;
 import io.byssus.views.spec.ViewTable;
 import java.util.LinkedHashMap;

@@ -14,6 +14,7 @@ import io.byssus.tables.RowKey;
 import io.byssus.tables.TableRecord;
 import io.byssus.tables.mysql.DatabaseConnection.Engine;
 import io.byssus.views.pipeline.ViewLayout;
+import io.byssus.views.plan.ViewCatalog;
 import io.byssus.views.spec.ViewSpec;
 import java.nio.file.Path;
 import java.sql.SQLException;

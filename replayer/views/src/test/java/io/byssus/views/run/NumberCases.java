@@ -16,6 +16,7 @@ import io.byssus.tables.RowKey;
 import io.byssus.tables.TableRecord;
 import io.byssus.testkit.RandomRuns;
 import io.byssus.testkit.Seed;
+import io.byssus.views.plan.ViewProblems;
 import io.byssus.views.run.RandomArithmetic.Term;
 import io.byssus.views.spec.ViewSpec;
 import java.math.BigDecimal;

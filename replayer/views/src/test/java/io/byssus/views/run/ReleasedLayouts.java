@@ -1,6 +1,7 @@
 package io.byssus.views.run;
 
 import io.byssus.views.pipeline.ViewLayout;
+import io.byssus.views.plan.ViewCatalog;
 import java.util.Map;
 
 /** The layouts that generations without types have stored. */

@@ -20,6 +20,8 @@ import io.byssus.testkit.Program;
 import io.byssus.testkit.dynamodb.DynamoDbServer;
 import io.byssus.testkit.dynamodb.FakeDynamoDb;
 import io.byssus.views.pipeline.ViewLayout;
+import io.byssus.views.plan.ExpressionCheck;
+import io.byssus.views.plan.ViewCatalog;
 import io.byssus.views.spec.ViewSpec;
 import java.nio.file.Path;
 import java.sql.Connection;

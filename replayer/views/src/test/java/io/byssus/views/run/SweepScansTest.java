@@ -8,6 +8,7 @@ import io.byssus.engine.feed.Sweep;
 import io.byssus.runtime.Await;
 import io.byssus.tables.RowKey;
 import io.byssus.views.pipeline.RowId;
+import io.byssus.views.rows.KeyScan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

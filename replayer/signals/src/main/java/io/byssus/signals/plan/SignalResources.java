@@ -1,0 +1,164 @@
+package io.byssus.signals.plan;
+
+import io.byssus.definitions.DefinitionName;
+import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.definitions.family.WorkTopics;
+import io.byssus.engine.GenerationRemoval;
+import io.byssus.engine.OffsetBackup;
+import io.byssus.engine.feed.ResultTopics;
+import io.byssus.runtime.kafka.TopicSpec;
+import io.byssus.runtime.kafka.Topics;
+import io.byssus.signals.epochs.Draft;
+import io.byssus.signals.epochs.EpochPlan;
+import io.byssus.signals.forget.ForgottenUsers;
+import io.byssus.signals.spec.AggregateSpec;
+import io.byssus.signals.spec.EventSource;
+import io.byssus.signals.spec.EventSpec;
+import io.byssus.signals.spec.SpecColumns;
+import io.byssus.signals.topology.Retraction;
+import io.byssus.signals.topology.SignalPlan;
+import io.byssus.signals.topology.SignalTopology;
+import io.byssus.tables.TableGeneration;
+import io.byssus.tables.TableName;
+import io.byssus.tables.TopicClock.Deferred;
+import io.byssus.tables.TopicClock.Stage;
+import io.byssus.tables.cuts.Mark;
+import io.byssus.tables.flow.DueTimes;
+import io.byssus.tables.flow.FlowContext;
+import io.byssus.tables.flow.GenerationFlow;
+import io.byssus.tables.plan.GenerationPlan;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * The topics and stages of a generation. They determine what is created for it, what wakes it, and
+ * what a barrier awaits. Where a method takes {@code find}, that returns the partitions of a topic.
+ *
+ * @param inputs the generations that it reads from
+ */
+public record SignalResources(
+    SignalNames names,
+    EventSpec spec,
+    Retraction retraction,
+    boolean gated,
+    Map<DefinitionName, Integer> inputs) {
+  public SignalResources(SignalNames names, SignalPlan plan, Map<DefinitionName, Integer> inputs) {
+    this(names, plan.spec(), plan.retraction(), plan.gated(), inputs);
+  }
+
+  /** The flow through a generation that has started. Blocks. */
+  public static GenerationFlow flow(TableGeneration generation, FlowContext context) {
+    GenerationPlan plan = context.plan(generation);
+    var resources =
+        new SignalResources(
+            new SignalNames(context.clusterName(), generation.definition(), generation.number()),
+            (EventSpec) generation.spec(),
+            SignalDecisions.of(plan).retraction(),
+            plan.marks(),
+            generation.inputs());
+    return new GenerationFlow(
+        SpecColumns.of(resources.spec),
+        resources.computing(context.topics()::partitions),
+        List.of(resources.serving()));
+  }
+
+  /** Removes a generation's topics, groups and namespaces. */
+  public static void remove(RunnableGeneration generation, ReplayerContext context) {
+    var names = SignalNames.of(generation, context.clusterName());
+    GenerationRemoval.remove(context, names.application(), names.namespaces().values());
+  }
+
+  /** The topics that Kafka Streams does not create. */
+  public List<TopicSpec> topics() {
+    List<TopicSpec> topics = new ArrayList<>();
+    topics.add(OffsetBackup.topic(names.application()));
+    if (hasState()) {
+      topics.add(DueTimes.spec(names.application()));
+    }
+    if (gated) {
+      topics.add(Mark.topic(names.topics()));
+      topics.add(Draft.spec(names.application(), spec.partitions()));
+    }
+    for (TableName table : names.tables(spec)) {
+      String topic = names.topics().topic(table);
+      // An Aggregate's rows do not expire; only its items do.
+      boolean lasting = spec instanceof AggregateSpec && topic.equals(names.results());
+      topics.add(
+          new TopicSpec(
+              topic,
+              spec.partitions(),
+              lasting
+                  ? ResultTopics.SETTINGS
+                  : ResultTopics.settings(spec.lifetime(spec.events().getFirst()))));
+    }
+    return topics;
+  }
+
+  /** Whether the application has stores, and therefore timers or sweeps. */
+  public boolean hasState() {
+    return SignalTopology.keepsEvents(spec, retraction) || SignalTopology.tracksRows(spec);
+  }
+
+  /** The stages from the input topics to those of the results. */
+  public List<Stage> computing(Function<String, List<TopicPartition>> find) {
+    // The owner of a gated generation awaits the application's stages before it commits.
+    return gated
+        ? List.of(new Stage(EpochPlan.group(names.application()), input(find)))
+        : application(find);
+  }
+
+  private List<Stage> application(Function<String, List<TopicPartition>> find) {
+    List<Stage> stages = new ArrayList<>();
+    Deferred sweeps = SignalTopology.tracksRows(spec) ? Deferred.PUBLISHED : Deferred.NONE;
+    stages.add(new Stage(names.application(), input(find), sweeps));
+    if (SignalTopology.keepsEvents(spec, retraction)) {
+      stages.add(new Stage(names.application(), own(names.byUser()), Deferred.PROBED));
+    }
+    if (SignalTopology.mergesResults(spec, retraction)) {
+      stages.add(new Stage(names.application(), own(names.byResult()), Deferred.PROBED));
+    }
+    return stages;
+  }
+
+  private Stage serving() {
+    return new Stage(
+        names.sinkGroup(),
+        names.namespaces(spec).keySet().stream()
+            .flatMap(table -> own(names.topics().topic(table)).stream())
+            .toList());
+  }
+
+  private List<TopicPartition> input(Function<String, List<TopicPartition>> find) {
+    Set<TopicPartition> partitions = new LinkedHashSet<>();
+    for (EventSource source : spec.sources()) {
+      String topic = names.events(source, inputs);
+      partitions.addAll(find.apply(topic));
+      if (source.input().isEmpty()) {
+        // A deleted topic must hold the time of the definitions downstream, too.
+        partitions.add(new TopicPartition(topic, 0));
+      }
+    }
+    names.histories(spec).values().forEach(history -> partitions.addAll(find.apply(history)));
+    return List.copyOf(partitions);
+  }
+
+  private List<TopicPartition> own(String topic) {
+    return Topics.partitions(topic, spec.partitions());
+  }
+
+  /** The topics of the stages, and the requests to forget users. */
+  public WorkTopics workTopics() {
+    WorkTopics work =
+        GenerationFlow.workTopics(
+            find -> Stream.concat(application(find).stream(), Stream.of(serving())).toList());
+    String forgotten = ForgottenUsers.partition(names.cluster()).topic();
+    return spec.hasUsers() ? work.readDeferrable(names.forgetGroup(), forgotten) : work;
+  }
+}

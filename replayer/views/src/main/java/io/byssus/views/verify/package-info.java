@@ -1,0 +1,2 @@
+/** The operations that verify and explain documents. */
+package io.byssus.views.verify;
