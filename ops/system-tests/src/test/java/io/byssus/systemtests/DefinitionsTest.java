@@ -163,7 +163,8 @@ class DefinitionsTest {
         "7:3 unknown setting spec.tabels; did you mean tables?",
         "9:1 apiVersion: missing",
         "9:1 metadata.name: missing",
-        "9:7 kind: \"sink\" is not one of " + String.join(", ", DefinitionKinds.byName().keySet()),
+        "9:7 kind: \"sink\" is not one of Aggregate, ChangeSource, Connector, KafkaSource,"
+            + " MergeQueue, Segment, Session, Signal, Sink, Verification, View",
         "13:1 not YAML: expected the node content, but found '<stream end>'",
         "19:3 spec.from: missing: set 'from' to a change source, or to results such as"
             + " Segment/NAME",
