@@ -34,8 +34,10 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Applications read their own commits of PostgreSQL, MySQL and MariaDB, and only whole ones. */
+@Isolated("its three databases and twenty definitions keep two processors busy")
 final class ReadAfterCommitTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final After NOW = After.now().withTimeout(TIMEOUT);

@@ -1,7 +1,6 @@
 package io.byssus.engine.streams;
 
 import java.time.Duration;
-import org.apache.kafka.streams.processor.internals.StreamThread;
 
 /**
  * Shortens the polls of a Kafka Streams thread while it has uncommitted input. The thread commits
@@ -22,9 +21,8 @@ final class PollTimeout {
 
   /** The timeout of a poll that Kafka Streams requests. */
   Duration of(Duration requested, long nowNanos) {
-    // A closing thread polls without a timeout until a rebalance ends, which needs a broker.
-    if (Thread.currentThread() instanceof StreamThread thread
-        && thread.state() == StreamThread.State.PENDING_SHUTDOWN) {
+    // A thread that is closing or has lost its tasks would spin until its rebalance ends.
+    if (requested.isZero()) {
       return SHORT;
     }
     recent &= nowNanos - commitDueNanos <= 0;

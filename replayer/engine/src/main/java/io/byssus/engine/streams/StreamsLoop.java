@@ -10,6 +10,8 @@ import io.byssus.proto.definitions.v1.PartStatus.Role;
 import io.byssus.runtime.PollInterval;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.kafka.Topics;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -177,8 +179,10 @@ public final class StreamsLoop implements AutoCloseable {
     loop.close();
   }
 
-  private void run() throws ExecutionException, InterruptedException {
+  private void run() throws ExecutionException, InterruptedException, IOException {
     state.requireDisk();
+    // Kafka Streams fails if another application creates this folder at the same time.
+    Files.createDirectories(LocalState.folder(context));
     try (Topics topics = context.kafka().topics(context.clusterName());
         var threads = new StreamThreads(name, application.extraThreads())) {
       Properties settings = StreamsSettings.of(context, name, topics.replication());

@@ -1,5 +1,6 @@
 package io.byssus.signals.plan;
 
+import com.google.common.collect.ImmutableMap;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
@@ -7,6 +8,8 @@ import io.byssus.definitions.family.WorkTopics;
 import io.byssus.engine.GenerationRemoval;
 import io.byssus.engine.OffsetBackup;
 import io.byssus.engine.feed.ResultTopics;
+import io.byssus.engine.streams.StreamsSettings;
+import io.byssus.tables.TableName;
 import io.byssus.runtime.kafka.TopicSpec;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.epochs.Draft;
@@ -20,7 +23,6 @@ import io.byssus.signals.topology.Retraction;
 import io.byssus.signals.topology.SignalPlan;
 import io.byssus.signals.topology.SignalTopology;
 import io.byssus.tables.TableGeneration;
-import io.byssus.tables.TableName;
 import io.byssus.tables.TopicClock.Deferred;
 import io.byssus.tables.TopicClock.Stage;
 import io.byssus.tables.cuts.Mark;
@@ -49,6 +51,15 @@ public record SignalResources(
     Retraction retraction,
     boolean gated,
     Map<DefinitionName, Integer> inputs) {
+  /** What Kafka Streams would set for a repartition topic. */
+  private static final Map<String, String> REPARTITION_SETTINGS =
+      ImmutableMap.<String, String>builder()
+          .putAll(StreamsSettings.KEPT)
+          .put("cleanup.policy", "delete")
+          .put("segment.bytes", String.valueOf(50 << 20))
+          .put("message.timestamp.type", "CreateTime")
+          .buildOrThrow();
+
   public SignalResources(SignalNames names, SignalPlan plan, Map<DefinitionName, Integer> inputs) {
     this(names, plan.spec(), plan.retraction(), plan.gated(), inputs);
   }
@@ -75,13 +86,18 @@ public record SignalResources(
     GenerationRemoval.remove(context, names.application(), names.namespaces().values());
   }
 
-  /** The topics that Kafka Streams does not create. */
+  /**
+   * All topics but the changelogs. Kafka Streams would assign a repartition topic of its own making
+   * before the brokers know it.
+   */
   public List<TopicSpec> topics() {
     List<TopicSpec> topics = new ArrayList<>();
     topics.add(OffsetBackup.topic(names.application()));
     if (hasState()) {
       topics.add(DueTimes.spec(names.application()));
     }
+    repartitions()
+        .forEach(name -> topics.add(new TopicSpec(name, spec.partitions(), REPARTITION_SETTINGS)));
     if (gated) {
       topics.add(Mark.topic(names.topics()));
       topics.add(Draft.spec(names.application(), spec.partitions()));
@@ -118,13 +134,18 @@ public record SignalResources(
     List<Stage> stages = new ArrayList<>();
     Deferred sweeps = SignalTopology.tracksRows(spec) ? Deferred.PUBLISHED : Deferred.NONE;
     stages.add(new Stage(names.application(), input(find), sweeps));
-    if (SignalTopology.keepsEvents(spec, retraction)) {
-      stages.add(new Stage(names.application(), own(names.byUser()), Deferred.PROBED));
-    }
-    if (SignalTopology.mergesResults(spec, retraction)) {
-      stages.add(new Stage(names.application(), own(names.byResult()), Deferred.PROBED));
-    }
+    repartitions()
+        .forEach(topic -> stages.add(new Stage(names.application(), own(topic), Deferred.PROBED)));
     return stages;
+  }
+
+  private List<String> repartitions() {
+    if (!SignalTopology.keepsEvents(spec, retraction)) {
+      return List.of();
+    }
+    return SignalTopology.mergesResults(spec, retraction)
+        ? List.of(names.byUser(), names.byResult())
+        : List.of(names.byUser());
   }
 
   private Stage serving() {

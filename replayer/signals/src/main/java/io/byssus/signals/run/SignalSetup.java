@@ -19,12 +19,10 @@ import io.byssus.signals.plan.SignalResources;
 import io.byssus.signals.remote.CopyStarts;
 import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.topology.SignalPlan;
-import io.byssus.signals.topology.SignalTopology;
 import io.byssus.tables.ControlRecords;
 import io.byssus.tables.TableGeneration;
 import java.time.Clock;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,13 +35,6 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** The steps before the application of a generation starts. Each may be repeated. */
 record SignalSetup(SignalNames names, SignalPlan plan, ReplayerContext context, Topics topics) {
-  /** What Kafka Streams sets if it creates a repartition topic itself. */
-  private static final Map<String, String> REPARTITION_SETTINGS =
-      Map.of(
-          "cleanup.policy", "delete",
-          "segment.bytes", String.valueOf(50 << 20),
-          "message.timestamp.type", "CreateTime");
-
   /**
    * Checks that the events can be read.
    *
@@ -198,11 +189,6 @@ record SignalSetup(SignalNames names, SignalPlan plan, ReplayerContext context, 
     // The other two conditions outlast the offset that records the end of the copy.
     if (SharedCopy.isDone(topics, work) || !backup.isEmpty(names.application()) || isBuilt()) {
       return;
-    }
-    if (SignalTopology.keepsEvents(plan.spec(), plan.retraction())) {
-      Map<String, String> settings = new HashMap<>(StreamsSettings.KEPT);
-      settings.putAll(REPARTITION_SETTINGS);
-      topics.create(names.byUser(), plan.spec().partitions(), settings);
     }
     var results = new InheritedResults(names, from, plan, context, topics, forgotten);
     try (var copy = new SharedCopy(topics, context.kafka(), work, results, copied)) {
