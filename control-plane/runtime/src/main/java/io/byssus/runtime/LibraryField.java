@@ -20,8 +20,22 @@ public final class LibraryField {
       field = type.getDeclaredField(name);
       field.setAccessible(true);
     } catch (NoSuchFieldException | RuntimeException e) {
-      throw unsupported(type, name, e);
+      throw unsupported(type.getName(), name, e);
     }
+  }
+
+  /** Finds a field of a class that is not public. */
+  public static LibraryField of(String className, String name) {
+    try {
+      return new LibraryField(Class.forName(className), name);
+    } catch (ClassNotFoundException e) {
+      throw unsupported(className, name, e);
+    }
+  }
+
+  /** Whether an object has this field. */
+  public boolean isIn(Object owner) {
+    return field.getDeclaringClass().isInstance(owner);
   }
 
   /** Returns the field's value, or empty if it is null. */
@@ -29,7 +43,7 @@ public final class LibraryField {
     try {
       return Optional.ofNullable(field.get(owner));
     } catch (IllegalAccessException e) {
-      throw unsupported(field.getDeclaringClass(), field.getName(), e);
+      throw unsupported(field.getDeclaringClass().getName(), field.getName(), e);
     }
   }
 
@@ -38,14 +52,14 @@ public final class LibraryField {
     try {
       field.set(owner, value);
     } catch (IllegalAccessException e) {
-      throw unsupported(field.getDeclaringClass(), field.getName(), e);
+      throw unsupported(field.getDeclaringClass().getName(), field.getName(), e);
     }
   }
 
-  private static LinkageError unsupported(Class<?> type, String name, Exception cause) {
+  private static LinkageError unsupported(String type, String name, Exception cause) {
     return new LinkageError(
-        "cannot access %s.%s; use the libraries and the Java version of the distribution"
-            .formatted(type.getName(), name),
+        "cannot access %s.%s; use the launcher, the libraries and the Java version of the distribution"
+            .formatted(type, name),
         cause);
   }
 }

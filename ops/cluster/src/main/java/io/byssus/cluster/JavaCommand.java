@@ -37,6 +37,8 @@ public record JavaCommand(
     words.add("-XX:+ExitOnOutOfMemoryError");
     words.add("-Dcom.google.protobuf.use_unsafe_pre22_gencode");
     words.add("--enable-native-access=ALL-UNNAMED");
+    words.add("--add-opens=java.base/java.net=ALL-UNNAMED");
+    words.add("--add-opens=java.base/java.io=ALL-UNNAMED");
     words.add("--sun-misc-unsafe-memory-access=allow");
     new TreeMap<>(properties).forEach((key, value) -> words.add("-D" + key + "=" + value));
     words.add(main);

@@ -143,6 +143,8 @@ public final class TestJvm {
     command.add("-XX:MetaspaceSize=128m");
     command.add("-Dcom.google.protobuf.use_unsafe_pre22_gencode");
     command.add("--enable-native-access=ALL-UNNAMED");
+    command.add("--add-opens=java.base/java.net=ALL-UNNAMED");
+    command.add("--add-opens=java.base/java.io=ALL-UNNAMED");
     command.add("--sun-misc-unsafe-memory-access=allow");
     return command;
   }

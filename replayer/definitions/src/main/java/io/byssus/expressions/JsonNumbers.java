@@ -37,27 +37,26 @@ public final class JsonNumbers {
    * maps.
    */
   public static Object canonical(Object value) {
-    if (value instanceof Double number && Double.isFinite(number) && number == Math.rint(number)) {
-      return narrow(exact(number).toBigInteger());
-    }
-    if (value instanceof BigDecimal number) {
-      BigDecimal shortest = number.stripTrailingZeros();
-      return shortest.scale() <= 0 ? narrow(shortest.toBigInteger()) : shortest;
-    }
-    if (value instanceof UnsignedLong number) {
-      return narrow(number.bigIntegerValue());
-    }
-    if (value instanceof List<?> items) {
-      List<Object> copy = new ArrayList<>(items.size());
-      items.forEach(item -> copy.add(canonical(item)));
-      return copy;
-    }
-    if (value instanceof Map<?, ?> fields && !fields.isEmpty()) {
-      Map<Object, Object> copy = new LinkedHashMap<>();
-      fields.forEach((name, field) -> copy.put(name, canonical(field)));
-      return copy;
-    }
-    return value;
+    return switch (value) {
+      case Double number when Double.isFinite(number) && number == Math.rint(number) ->
+          narrow(exact(number).toBigInteger());
+      case BigDecimal number -> {
+        BigDecimal shortest = number.stripTrailingZeros();
+        yield shortest.scale() <= 0 ? narrow(shortest.toBigInteger()) : shortest;
+      }
+      case UnsignedLong number -> narrow(number.bigIntegerValue());
+      case List<?> items -> {
+        List<Object> copy = new ArrayList<>(items.size());
+        items.forEach(item -> copy.add(canonical(item)));
+        yield copy;
+      }
+      case Map<?, ?> fields when !fields.isEmpty() -> {
+        Map<Object, Object> copy = new LinkedHashMap<>();
+        fields.forEach((name, field) -> copy.put(name, canonical(field)));
+        yield copy;
+      }
+      case null, default -> value;
+    };
   }
 
   /**

@@ -206,54 +206,46 @@ public final class JsonValues {
   }
 
   private static void write(JsonGenerator json, Object value) throws IOException {
-    if (value instanceof MissingRow) {
-      json.writeNull();
-    } else if (value instanceof Written written) {
-      json.writeRawValue(written.json());
-    } else if (value instanceof Map<?, ?> map) {
-      json.writeStartObject();
-      for (Map.Entry<?, ?> entry : map.entrySet()) {
-        json.writeFieldName(String.valueOf(entry.getKey()));
-        write(json, entry.getValue());
+    switch (value) {
+      case null -> json.writeNull();
+      case MissingRow _ -> json.writeNull();
+      case Written written -> json.writeRawValue(written.json());
+      case Map<?, ?> map -> {
+        json.writeStartObject();
+        for (Map.Entry<?, ?> entry : map.entrySet()) {
+          json.writeFieldName(String.valueOf(entry.getKey()));
+          write(json, entry.getValue());
+        }
+        json.writeEndObject();
       }
-      json.writeEndObject();
-    } else if (value instanceof Iterable<?> list) {
-      json.writeStartArray();
-      for (Object item : list) {
-        write(json, item);
+      case Iterable<?> list -> {
+        json.writeStartArray();
+        for (Object item : list) {
+          write(json, item);
+        }
+        json.writeEndArray();
       }
-      json.writeEndArray();
-    } else if (value instanceof String || value instanceof QuotedNumber) {
-      json.writeString(value.toString());
-    } else if (value instanceof FloatOperand) {
-      write(json, FloatOperand.unwrap(value));
-    } else if (value instanceof Long number) {
-      json.writeNumber(number);
-    } else if (value instanceof BigInteger || value instanceof UnsignedLong) {
-      json.writeNumber(value.toString());
-    } else if (value instanceof BigDecimal decimal) {
-      json.writeNumber(JsonNumbers.text(decimal));
-    } else if (value instanceof Optional<?> optional) {
-      write(json, optional.orElse(null));
-    } else if (value instanceof Double || value instanceof Float) {
-      double number = ((Number) value).doubleValue();
-      if (!Double.isFinite(number)) {
-        throw new IllegalArgumentException("JSON cannot represent the number " + number);
+      case String _, QuotedNumber _, Instant _, Duration _ -> json.writeString(value.toString());
+      case FloatOperand _ -> write(json, FloatOperand.unwrap(value));
+      case Long number -> json.writeNumber(number);
+      case BigInteger _, UnsignedLong _ -> json.writeNumber(value.toString());
+      case BigDecimal decimal -> json.writeNumber(JsonNumbers.text(decimal));
+      case Optional<?> optional -> write(json, optional.orElse(null));
+      case Double _, Float _ -> {
+        double number = ((Number) value).doubleValue();
+        if (!Double.isFinite(number)) {
+          throw new IllegalArgumentException("JSON cannot represent the number " + number);
+        }
+        json.writeNumber(number);
       }
-      json.writeNumber(number);
-    } else if (value instanceof Number number) {
-      json.writeNumber(number.longValue());
-    } else if (value instanceof Boolean flag) {
-      json.writeBoolean(flag);
-    } else if (JsonNumbers.isNull(value)) {
-      json.writeNull();
-    } else if (value instanceof Instant || value instanceof Duration) {
-      json.writeString(value.toString());
-    } else if (value instanceof Timestamp time) {
-      json.writeString(Instant.ofEpochSecond(time.getSeconds(), time.getNanos()).toString());
-    } else {
-      throw new IllegalArgumentException(
-          "JSON cannot represent a value of type " + value.getClass().getSimpleName());
+      case Number number -> json.writeNumber(number.longValue());
+      case Boolean flag -> json.writeBoolean(flag);
+      case Timestamp time ->
+          json.writeString(Instant.ofEpochSecond(time.getSeconds(), time.getNanos()).toString());
+      case Object _ when JsonNumbers.isNull(value) -> json.writeNull();
+      default ->
+          throw new IllegalArgumentException(
+              "JSON cannot represent a value of type " + value.getClass().getSimpleName());
     }
   }
 }

@@ -1,19 +1,19 @@
 package io.byssus.runtime.net;
 
-import static java.util.Objects.requireNonNull;
 import static jdk.net.ExtendedSocketOptions.TCP_KEEPCOUNT;
 import static jdk.net.ExtendedSocketOptions.TCP_KEEPIDLE;
 import static jdk.net.ExtendedSocketOptions.TCP_KEEPINTERVAL;
 
+import io.byssus.runtime.LibraryField;
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollSocketChannel;
-import io.grpc.netty.shaded.io.netty.util.internal.PlatformDependent;
 import java.io.FileDescriptor;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketImpl;
 import java.time.Duration;
+import java.util.List;
 import javax.net.SocketFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,26 +35,19 @@ public final class ProbedSockets extends SocketFactory {
   private static final int IDLE_SECONDS = 2;
   private static final Logger log = LoggerFactory.getLogger(ProbedSockets.class);
 
-  /** The offsets of the fields that lead from a socket to its file descriptor, or none. */
-  private static final long[] PATH_TO_DESCRIPTOR = pathToDescriptor();
+  private static final List<LibraryField> PATH_TO_DESCRIPTOR =
+      List.of(
+          new LibraryField(Socket.class, "impl"),
+          LibraryField.of("java.net.DelegatingSocketImpl", "delegate"),
+          new LibraryField(SocketImpl.class, "fd"),
+          new LibraryField(FileDescriptor.class, "fd"));
 
-  private static long[] pathToDescriptor() {
-    try {
-      if (Epoll.isAvailable() && PlatformDependent.hasUnsafe()) {
-        return new long[] {
-          offset(Socket.class, "impl"),
-          offset(Class.forName("java.net.DelegatingSocketImpl"), "delegate"),
-          offset(SocketImpl.class, "fd"),
-          offset(FileDescriptor.class, "fd")
-        };
-      }
-    } catch (ReflectiveOperationException e) {
-      log.warn("The sockets of this JDK have an unknown structure", e);
+  static {
+    if (!Epoll.isAvailable()) {
+      log.warn(
+          "TCP_USER_TIMEOUT is not available on this platform; a request to a lost database or"
+              + " cache fails only after its read timeout");
     }
-    log.warn(
-        "TCP_USER_TIMEOUT is not available on this platform; a request to a lost database or"
-            + " cache fails only after its read timeout");
-    return new long[0];
   }
 
   /** Enables the probes on a socket that was created with {@code new Socket()}. */
@@ -66,7 +59,7 @@ public final class ProbedSockets extends SocketFactory {
       socket.setOption(TCP_KEEPINTERVAL, 1);
       socket.setOption(TCP_KEEPCOUNT, (int) TIMEOUT.toSeconds() - IDLE_SECONDS);
     }
-    if (PATH_TO_DESCRIPTOR.length > 0) {
+    if (Epoll.isAvailable()) {
       // The JDK lacks the option. The channel is never registered, and does not own the descriptor.
       new EpollSocketChannel(descriptor(socket))
           .config()
@@ -75,17 +68,11 @@ public final class ProbedSockets extends SocketFactory {
   }
 
   private static int descriptor(Socket socket) {
-    Object socks = PlatformDependent.getObject(socket, PATH_TO_DESCRIPTOR[0]);
-    if (!socks.getClass().getName().equals("java.net.SocksSocketImpl")) {
-      throw new IllegalArgumentException("the socket was not created with new Socket()");
+    Object value = socket;
+    for (LibraryField field : PATH_TO_DESCRIPTOR) {
+      value = field.get(value).orElseThrow();
     }
-    Object plain = PlatformDependent.getObject(socks, PATH_TO_DESCRIPTOR[1]);
-    Object file = PlatformDependent.getObject(plain, PATH_TO_DESCRIPTOR[2]);
-    return PlatformDependent.getInt(requireNonNull(file), PATH_TO_DESCRIPTOR[3]);
-  }
-
-  private static long offset(Class<?> type, String field) throws NoSuchFieldException {
-    return PlatformDependent.objectFieldOffset(type.getDeclaredField(field));
+    return (Integer) value;
   }
 
   @Override

@@ -3,7 +3,6 @@ package io.byssus.cli.imports;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.io.NumberOutput;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
@@ -104,36 +103,24 @@ record ParquetRow(JsonRow json, Map<String, Object> values, Map<String, String> 
     }
 
     JsonNode node(Object value) {
-      if (value == null) {
-        return NODES.nullNode();
-      } else if (value instanceof String text) {
-        return NODES.textNode(text);
-      } else if (value instanceof Long number) {
-        return NODES.numberNode(number);
-      } else if (value instanceof Boolean flag) {
-        return NODES.booleanNode(flag);
-      } else if (value instanceof BigDecimal number) {
-        return raw(number.toPlainString());
-      } else if (value instanceof Double number) {
+      return switch (value) {
+        case null -> NODES.nullNode();
+        case Long number -> NODES.numberNode(number);
+        case Boolean flag -> NODES.booleanNode(flag);
+        case BigDecimal number -> raw(number.toPlainString());
         // Unlike Double.toString, this gives the same digits, and so the same key, on every JDK.
-        return floating(NumberOutput.toString(number.doubleValue(), true), number);
-      } else if (value instanceof Float number) {
-        return floating(NumberOutput.toString(number.floatValue(), true), number);
-      } else if (value instanceof List<?> list) {
-        ArrayNode array = NODES.arrayNode(list.size());
-        list.forEach(element -> array.add(node(element)));
-        return array;
-      } else if (value instanceof Map<?, ?> struct) {
-        return object(struct);
-      } else if (value instanceof ParquetValue.Entries map) {
-        return object(map.entries());
-      } else if (value instanceof ParquetValue.Json embedded) {
-        return embedded(embedded.text());
-      } else if (value instanceof ParquetValue.Undecoded bad) {
-        reject(bad.problem());
-        return node(bad.stored());
-      }
-      return NODES.textNode(text(value));
+        case Double number -> floating(NumberOutput.toString(number.doubleValue(), true), number);
+        case Float number -> floating(NumberOutput.toString(number.floatValue(), true), number);
+        case List<?> list -> NODES.arrayNode().addAll(list.stream().map(this::node).toList());
+        case Map<?, ?> struct -> object(struct);
+        case ParquetValue.Entries map -> object(map.entries());
+        case ParquetValue.Json embedded -> embedded(embedded.text());
+        case ParquetValue.Undecoded bad -> {
+          reject(bad.problem());
+          yield node(bad.stored());
+        }
+        default -> NODES.textNode(text(value));
+      };
     }
 
     private ObjectNode object(Map<?, ?> entries) {
@@ -186,16 +173,12 @@ record ParquetRow(JsonRow json, Map<String, Object> values, Map<String, String> 
 
   /** Times always have seconds, and a fraction has 3, 6 or 9 digits, as in an {@code Instant}. */
   private static String text(Object value) {
-    if (value instanceof byte[] bytes) {
-      return Base64.getEncoder().encodeToString(bytes);
-    } else if (value instanceof LocalDateTime local) {
-      String utc = local.toInstant(ZoneOffset.UTC).toString();
-      return utc.substring(0, utc.length() - 1);
-    } else if (value instanceof LocalTime time) {
-      return text(time.atDate(LocalDate.EPOCH)).substring("1970-01-01T".length());
-    } else if (value instanceof OffsetTime time) {
-      return text(time.toLocalTime()) + time.getOffset();
-    }
-    return value.toString();
+    return switch (value) {
+      case byte[] bytes -> Base64.getEncoder().encodeToString(bytes);
+      case LocalDateTime local -> local.toInstant(ZoneOffset.UTC).toString().replace("Z", "");
+      case LocalTime time -> text(time.atDate(LocalDate.EPOCH)).substring("1970-01-01T".length());
+      case OffsetTime time -> text(time.toLocalTime()) + time.getOffset();
+      default -> value.toString();
+    };
   }
 }

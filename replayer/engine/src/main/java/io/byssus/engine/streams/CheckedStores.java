@@ -1,7 +1,6 @@
 package io.byssus.engine.streams;
 
 import io.byssus.runtime.LibraryField;
-import java.lang.reflect.Field;
 import java.util.NoSuchElementException;
 import org.apache.kafka.common.serialization.Serializer;
 import org.apache.kafka.common.utils.Bytes;
@@ -23,20 +22,10 @@ import org.rocksdb.RocksIterator;
  * Stores.persistentKeyValueStore}.
  */
 public record CheckedStores(String name) implements KeyValueBytesStoreSupplier {
-  private static final Field ROCKS_ITERATOR = rocksIteratorField();
+  private static final LibraryField ROCKS_ITERATOR =
+      LibraryField.of(RocksDBStore.class.getPackageName() + ".RocksDbIterator", "iter");
 
   private static final LibraryField DATABASE = new LibraryField(RocksDBStore.class, "db");
-
-  private static Field rocksIteratorField() {
-    try {
-      String iterator = RocksDBStore.class.getPackageName() + ".RocksDbIterator";
-      Field field = Class.forName(iterator).getDeclaredField("iter");
-      field.setAccessible(true);
-      return field;
-    } catch (ReflectiveOperationException e) {
-      throw new LinkageError("this version of Kafka Streams has other iterators", e);
-    }
-  }
 
   @Override
   public KeyValueStore<Bytes, byte[]> get() {
@@ -97,11 +86,11 @@ public record CheckedStores(String name) implements KeyValueBytesStoreSupplier {
       }
       try {
         // A range whose ends are in the wrong order has an empty iterator of another class.
-        if (ROCKS_ITERATOR.getDeclaringClass().isInstance(entries)) {
-          ((RocksIterator) ROCKS_ITERATOR.get(entries)).status();
+        if (ROCKS_ITERATOR.isIn(entries)) {
+          ((RocksIterator) ROCKS_ITERATOR.get(entries).orElseThrow()).status();
         }
         return false;
-      } catch (RocksDBException | IllegalAccessException e) {
+      } catch (RocksDBException e) {
         throw new ProcessorStateException("Failed to scan a state store", e);
       }
     }
