@@ -38,22 +38,6 @@ class BenchCommandTest {
   }
 
   @Test
-  void theInnerLoopsAreChosenByAPatternThatMatches() {
-    assertEquals(ExitCodes.USAGE, run.execute(List.of("bench", "--inner", "--case", "Aply")));
-    assertTrue(run.errors().contains("no microbenchmark matches Aply"), run.errors());
-    assertTrue(run.errors().contains("ApplyBenchmark.apply"), run.errors());
-  }
-
-  @Test
-  void theInnerLoopsKnowNothingOfAClusterAndHaveNoPage() {
-    assertEquals(
-        ExitCodes.USAGE, run.execute(List.of("bench", "--inner", "--endpoint", "127.0.0.1:1")));
-    assertTrue(run.errors().contains("--endpoint cannot be combined with --inner"), run.errors());
-    assertEquals(ExitCodes.USAGE, run.execute(List.of("bench", "--inner", "--report", "x.html")));
-    assertTrue(run.errors().contains("--report cannot be combined with --inner"), run.errors());
-  }
-
-  @Test
   void theHelpNamesEveryCase() {
     assertEquals(ExitCodes.OK, run.execute(List.of("bench", "--help")));
     String onOneLine = run.text().replaceAll("\\s+", " ");

@@ -4,7 +4,6 @@ import io.byssus.bench.Bench;
 import io.byssus.bench.BenchConfig;
 import io.byssus.bench.cases.Production;
 import io.byssus.bench.engine.Rounds;
-import io.byssus.bench.inner.InnerLoops;
 import io.byssus.bench.report.CaseReport;
 import io.byssus.bench.report.GrowthReport;
 import io.byssus.bench.report.Report;
@@ -156,16 +155,6 @@ final class BenchCommand extends Subcommand {
   private Path report;
 
   @Option(
-      names = "--inner",
-      description =
-          "Run JMH microbenchmarks instead of the cases (a few minutes). They measure shard"
-              + " hashing, the encoding of log records and stored keys, applying log records,"
-              + " quotas, and point reads. With --inner, --case is a regular expression that"
-              + " selects microbenchmarks, --seconds is the length of an iteration, and --json"
-              + " prints JMH's JSON output.")
-  private boolean inner;
-
-  @Option(
       names = "--production",
       description =
           "Select all production-* cases, which run only if selected. They compare Byssus (3"
@@ -186,14 +175,10 @@ final class BenchCommand extends Subcommand {
   @Override
   public Integer call() throws Exception {
     if (production) {
-      if (inner || growth || endpoint != null) {
-        throw usage("--production cannot be combined with --inner, --growth or --endpoint");
+      if (growth || endpoint != null) {
+        throw usage("--production cannot be combined with --growth or --endpoint");
       }
       Bench.cases().stream().filter(name -> name.startsWith(Production.PREFIX)).forEach(cases::add);
-    }
-    if (inner) {
-      InnerLoops.Effort effort = effort();
-      return checked(() -> new InnerReport(streams, output).run(cases, effort));
     }
     if (growth) {
       if (endpoint != null) {
@@ -227,16 +212,6 @@ final class BenchCommand extends Subcommand {
       streams.report("the report is in " + report);
     }
     return results.failed() ? ExitCodes.FAILED : ExitCodes.OK;
-  }
-
-  private InnerLoops.Effort effort() {
-    for (String other : List.of("--growth", "--endpoint", "--records", "--report")) {
-      if (spec.commandLine().getParseResult().hasMatchedOption(other)) {
-        throw usage(other + " cannot be combined with --inner");
-      }
-    }
-    return InnerReport.effort(
-        quick, Optional.ofNullable(seconds).map(this::checkedSeconds).map(Duration::ofSeconds));
   }
 
   private int checkedSeconds(int length) {

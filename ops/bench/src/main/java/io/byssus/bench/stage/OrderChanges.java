@@ -2,10 +2,10 @@ package io.byssus.bench.stage;
 
 import io.byssus.client.Key;
 import io.byssus.client.Namespace;
+import io.byssus.keys.RowKey;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.Cut;
-import io.byssus.tables.RowKey;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
