@@ -42,6 +42,7 @@
     <module>replayer/wal</module>
     <module>replayer/fakes</module>
     <module>replayer/definitions</module>
+    <module>replayer/keys</module>
     <module>replayer/tables</module>
     <module>replayer/parquet</module>
     <module>replayer/files</module>
@@ -171,7 +172,7 @@
     <test.list-classes>false</test.list-classes>
     <!-- A test method that takes longer is interrupted, after a thread dump. -->
     <test.timeout>30m</test.timeout>
-    <argLine>-Xmx${test.heap} ${test.compiler} ${test.verifier} ${test.pages} -DBYSSUS_LOG_LEVEL=${test.log} -Druns=${runs} -Dtest.new-seeds=${test.new-seeds} -Djunit.jupiter.execution.timeout.default=${test.timeout} -Djunit.jupiter.execution.timeout.threaddump.enabled=true -XX:+UseSerialGC -XX:MetaspaceSize=256m --enable-native-access=ALL-UNNAMED -Dcom.google.protobuf.use_unsafe_pre22_gencode --sun-misc-unsafe-memory-access=allow ${test.jvm.tier} ${test.jvm.module}</argLine>
+    <argLine>-Xmx${test.heap} ${test.compiler} ${test.verifier} ${test.pages} -DBYSSUS_LOG_LEVEL=${test.log} -Druns=${runs} -Dtest.new-seeds=${test.new-seeds} -Djunit.jupiter.execution.timeout.default=${test.timeout} -Djunit.jupiter.execution.timeout.threaddump.enabled=true -XX:+UseSerialGC -XX:MetaspaceSize=256m --enable-native-access=ALL-UNNAMED -Dcom.google.protobuf.use_unsafe_pre22_gencode --sun-misc-unsafe-memory-access=allow --add-opens=java.base/java.net=ALL-UNNAMED --add-opens=java.base/java.io=ALL-UNNAMED ${test.jvm.tier} ${test.jvm.module}</argLine>
   </properties>
 
   <dependencyManagement>
@@ -270,6 +271,11 @@
       <dependency>
         <groupId>io.byssus</groupId>
         <artifactId>byssus-parquet</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.byssus</groupId>
+        <artifactId>byssus-keys</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -1143,13 +1149,13 @@
                 <configuration>
                   <target>
                     <delete>
-                      <!-- JMH's annotation processor writes the two files in META-INF. -->
-                      <fileset dir="${project.build.outputDirectory}" erroronmissingdir="false"
-                               excludes="**/*.class META-INF/BenchmarkList META-INF/CompilerHints">
+                      <fileset dir="${project.build.outputDirectory}" erroronmissingdir="false" excludes="**/*.class">
                         <present present="srconly" targetdir="${project.basedir}/src/main/resources"/>
                         <present present="srconly" targetdir="${project.basedir}/src/main/filtered"/>
                       </fileset>
-                      <fileset dir="${project.build.testOutputDirectory}" erroronmissingdir="false" excludes="**/*.class">
+                      <!-- JMH's annotation processor writes the two files in META-INF. -->
+                      <fileset dir="${project.build.testOutputDirectory}" erroronmissingdir="false"
+                               excludes="**/*.class META-INF/BenchmarkList META-INF/CompilerHints">
                         <present present="srconly" targetdir="${project.basedir}/src/test/resources"/>
                       </fileset>
                     </delete>

@@ -32,18 +32,7 @@
     </dependency>
     <dependency>
       <groupId>io.byssus</groupId>
-      <artifactId>byssus-tables</artifactId>
-      <exclusions>
-        <!-- The plug-in uses only the key formats. Its tests run without these, as a worker does. -->
-        <exclusion>
-          <groupId>io.byssus</groupId>
-          <artifactId>byssus-definitions</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>io.byssus</groupId>
-          <artifactId>byssus-runtime</artifactId>
-        </exclusion>
-      </exclusions>
+      <artifactId>byssus-keys</artifactId>
     </dependency>
 
     <!-- Every worker has these. -->
@@ -95,7 +84,7 @@
                   <include>io.byssus:byssus-connect-sink</include>
                   <include>io.byssus:byssus-client</include>
                   <include>io.byssus:byssus-cluster-map</include>
-                  <include>io.byssus:byssus-tables</include>
+                  <include>io.byssus:byssus-keys</include>
                   <include>io.byssus:byssus-proto</include>
                   <include>io.grpc:*</include>
                   <include>io.perfmark:*</include>

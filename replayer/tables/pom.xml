@@ -13,10 +13,9 @@
 
   <artifactId>byssus-tables</artifactId>
   <name>replayer/tables</name>
-  <description>The contract of change topics: names, keys, records and subscriptions</description>
+  <description>The contract of change topics: names, records and subscriptions</description>
 
   <properties>
-    <maven.compiler.release>${library.release}</maven.compiler.release>
     <maven.compiler.compilerId>javac-with-errorprone</maven.compiler.compilerId>
   </properties>
 
@@ -36,6 +35,10 @@
     <dependency>
       <groupId>io.byssus</groupId>
       <artifactId>byssus-definitions</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.byssus</groupId>
+      <artifactId>byssus-keys</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>

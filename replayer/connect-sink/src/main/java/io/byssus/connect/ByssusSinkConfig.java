@@ -2,9 +2,9 @@ package io.byssus.connect;
 
 import io.byssus.client.ByssusClient;
 import io.byssus.client.ByssusClientBuilder;
+import io.byssus.keys.KeyExpression;
 import io.byssus.model.CallerNames;
 import io.byssus.model.NamespaceNames;
-import io.byssus.tables.KeyExpression;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

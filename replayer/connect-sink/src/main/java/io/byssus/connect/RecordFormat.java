@@ -1,9 +1,9 @@
 package io.byssus.connect;
 
 import io.byssus.client.Key;
-import io.byssus.tables.KeyExpression;
-import io.byssus.tables.RowKey;
-import io.byssus.tables.TableName;
+import io.byssus.keys.KeyExpression;
+import io.byssus.keys.RowKey;
+import io.byssus.keys.TableName;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

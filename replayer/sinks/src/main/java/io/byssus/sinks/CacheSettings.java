@@ -1,7 +1,7 @@
 package io.byssus.sinks;
 
+import io.byssus.keys.KeyExpression;
 import io.byssus.runtime.config.Section;
-import io.byssus.tables.KeyExpression;
 import java.time.Duration;
 
 /** Reads the settings that the targets for caches share. */

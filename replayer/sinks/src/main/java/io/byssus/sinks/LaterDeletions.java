@@ -3,7 +3,7 @@ package io.byssus.sinks;
 import io.byssus.engine.feed.PartitionBatch;
 import io.byssus.engine.feed.RowChange;
 import io.byssus.engine.feed.Sweep;
-import io.byssus.tables.RowKey;
+import io.byssus.keys.RowKey;
 import io.byssus.tables.TableRecord;
 import java.util.HashMap;
 import java.util.List;

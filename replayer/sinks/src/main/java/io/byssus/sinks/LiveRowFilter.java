@@ -4,7 +4,7 @@ import io.byssus.engine.feed.PartitionBatch;
 import io.byssus.engine.feed.RowChange;
 import io.byssus.engine.feed.RowChanges;
 import io.byssus.engine.feed.Sweep;
-import io.byssus.tables.RowKey;
+import io.byssus.keys.RowKey;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

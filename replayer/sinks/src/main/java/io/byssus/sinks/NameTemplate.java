@@ -1,8 +1,8 @@
 package io.byssus.sinks;
 
+import io.byssus.keys.TableName;
 import io.byssus.model.NamespaceNames;
 import io.byssus.runtime.config.Section;
-import io.byssus.tables.TableName;
 import io.byssus.tables.TablePattern;
 import java.util.HashMap;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.byssus.sinks;
 
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.keys.TableName;
 import io.byssus.model.NamespaceNames;
 import io.byssus.model.XxHash64;
-import io.byssus.tables.TableName;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.regex.Pattern;

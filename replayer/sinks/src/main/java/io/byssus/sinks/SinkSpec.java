@@ -1,10 +1,10 @@
 package io.byssus.sinks;
 
 import io.byssus.definitions.DefinitionName;
+import io.byssus.keys.TableName;
 import io.byssus.tables.DerivedTable;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.TableKind.Trait;
-import io.byssus.tables.TableName;
 import io.byssus.tables.TablePatterns;
 import java.util.List;
 import java.util.Optional;

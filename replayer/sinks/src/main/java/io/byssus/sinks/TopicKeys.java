@@ -1,9 +1,9 @@
 package io.byssus.sinks;
 
+import io.byssus.keys.RowKey;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.TopicReader;
 import io.byssus.tables.ControlRecords;
-import io.byssus.tables.RowKey;
 import java.util.HashSet;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;

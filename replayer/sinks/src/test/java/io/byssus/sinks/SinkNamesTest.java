@@ -3,8 +3,8 @@ package io.byssus.sinks;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.keys.TableName;
 import io.byssus.model.NamespaceNames;
-import io.byssus.tables.TableName;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

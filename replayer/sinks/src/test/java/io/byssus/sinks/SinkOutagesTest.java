@@ -13,13 +13,14 @@ import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.Ownership;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
-import io.byssus.engine.GroupMember;
+import io.byssus.engine.GroupLoop;
 import io.byssus.engine.feed.GroupLeases;
 import io.byssus.engine.feed.LateWriteGuard;
 import io.byssus.engine.feed.Lease;
 import io.byssus.engine.feed.RowChange;
 import io.byssus.engine.feed.TablePartition;
 import io.byssus.kafka.EmbeddedKafka;
+import io.byssus.keys.RowKey;
 import io.byssus.opensearch.EmbeddedOpenSearch;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.runtime.config.HostPort;
@@ -28,7 +29,6 @@ import io.byssus.sinks.opensearch.OpenSearchSpec;
 import io.byssus.sinks.opensearch.SearchClient;
 import io.byssus.sinks.redis.RedisSpec;
 import io.byssus.tables.ChangeTopics;
-import io.byssus.tables.RowKey;
 import io.byssus.testkit.Program;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
@@ -215,7 +215,7 @@ final class SinkOutagesTest {
     var partition = new TopicPartition(topics("leases").topic(TABLE), 0);
     Lease lease;
     try (var consumer =
-        new GroupMember(kafka, "leases", "member", CooperativeStickyAssignor.class).open()) {
+        new GroupLoop(kafka, "leases", "member", CooperativeStickyAssignor.class).open()) {
       consumer.subscribe(List.of(partition.topic()));
       await()
           .pollInSameThread()

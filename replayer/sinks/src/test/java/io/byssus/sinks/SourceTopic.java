@@ -2,12 +2,12 @@ package io.byssus.sinks;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.keys.RowKey;
+import io.byssus.keys.TableName;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.ControlRecords;
-import io.byssus.tables.RowKey;
-import io.byssus.tables.TableName;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;

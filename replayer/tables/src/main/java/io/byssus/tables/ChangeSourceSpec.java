@@ -5,6 +5,7 @@ import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.Endpoints;
 import io.byssus.definitions.Needs;
 import io.byssus.definitions.Partitions;
+import io.byssus.keys.TableName;
 import io.byssus.model.Alert;
 import io.byssus.model.Formats;
 import io.byssus.proto.definitions.v1.Endpoint;

@@ -1,5 +1,6 @@
 package io.byssus.tables;
 
+import io.byssus.keys.TableName;
 import java.util.Optional;
 import java.util.regex.Pattern;
 

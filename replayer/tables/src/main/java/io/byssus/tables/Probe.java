@@ -3,6 +3,7 @@ package io.byssus.tables;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Enums;
+import io.byssus.keys.TableName;
 import io.byssus.proto.kv.v1.ResultCondition.Code;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;

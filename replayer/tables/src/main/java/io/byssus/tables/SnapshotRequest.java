@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import io.byssus.keys.TableName;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
@@ -18,7 +19,7 @@ import java.util.Optional;
  * {"database":"shop","table":"orders","partition_keys":["17"]}}.
  *
  * @param table of which; empty: of all
- * @param partitionKeys only rows with these {@link RowKey#partitionKey partition keys}; empty: all
+ * @param partitionKeys only rows with these {@code RowKey.partitionKey partition keys}; empty: all
  * @param watermark where it is not empty no row is read, and the table's topic gets a {@link
  *     TableRecord.Watermark} with this text
  */

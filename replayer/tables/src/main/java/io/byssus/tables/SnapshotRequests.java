@@ -1,5 +1,6 @@
 package io.byssus.tables;
 
+import io.byssus.keys.TableName;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.runtime.kafka.KafkaClients;

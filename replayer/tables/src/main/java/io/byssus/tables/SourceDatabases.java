@@ -1,6 +1,7 @@
 package io.byssus.tables;
 
 import io.byssus.definitions.DefinitionName;
+import io.byssus.keys.TableName;
 import io.byssus.tables.origin.Catalog;
 import io.byssus.tables.origin.Table;
 import java.io.IOException;

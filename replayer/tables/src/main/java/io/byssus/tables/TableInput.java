@@ -1,6 +1,7 @@
 package io.byssus.tables;
 
 import io.byssus.definitions.DefinitionName;
+import io.byssus.keys.TableName;
 import io.byssus.runtime.config.Section;
 import io.byssus.runtime.config.Setting;
 import io.byssus.runtime.config.Spelling;

@@ -1,5 +1,6 @@
 package io.byssus.tables;
 
+import io.byssus.keys.TableName;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.byssus.tables;
 
 import com.google.protobuf.ByteString;
+import io.byssus.keys.RowKey;
 import io.byssus.model.ErrorValue;
 import io.byssus.model.Limits;
 import java.time.Instant;

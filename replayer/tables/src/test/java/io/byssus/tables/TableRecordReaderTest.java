@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.byssus.keys.RowKey;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;

@@ -244,7 +244,7 @@ class TopicClockTest {
 
   private static void send(KafkaProducer<byte[], byte[]> producer, TopicPartition partition) {
     // What fails is thrown with the end of the transaction.
-    var unused =
+    var _ =
         producer.send(
             new ProducerRecord<>(partition.topic(), partition.partition(), null, new byte[1]));
   }

@@ -5,8 +5,8 @@ import io.byssus.client.Scan;
 import io.byssus.client.ScanAll;
 import io.byssus.client.ScanAllCursor;
 import io.byssus.client.ScanCursor;
+import io.byssus.keys.RowKey;
 import io.byssus.signals.values.PastValues;
-import io.byssus.tables.RowKey;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,6 +1,6 @@
 package io.byssus.cli.suggest;
 
-import io.byssus.tables.TableName;
+import io.byssus.keys.TableName;
 import io.byssus.tables.origin.Table;
 import io.byssus.tables.origin.Table.ForeignKey;
 import io.byssus.views.plan.JoinResolver;

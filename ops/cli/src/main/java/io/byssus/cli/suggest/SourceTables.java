@@ -2,7 +2,7 @@ package io.byssus.cli.suggest;
 
 import io.byssus.changes.database.DatabaseCheck;
 import io.byssus.changes.hiding.HiddenColumnGuard;
-import io.byssus.tables.TableName;
+import io.byssus.keys.TableName;
 import io.byssus.tables.TablePattern;
 import io.byssus.tables.TablePatterns;
 import io.byssus.tables.TableSelection;

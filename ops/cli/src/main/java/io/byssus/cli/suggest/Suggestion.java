@@ -1,12 +1,12 @@
 package io.byssus.cli.suggest;
 
 import io.byssus.definitions.yaml.Definitions;
+import io.byssus.keys.TableName;
 import io.byssus.model.ByssusException;
 import io.byssus.model.NamespaceNames;
 import io.byssus.runtime.config.ConfigException;
 import io.byssus.runtime.config.Spelling;
 import io.byssus.sinks.NameTemplate;
-import io.byssus.tables.TableName;
 import io.byssus.tables.origin.Table;
 import io.byssus.views.spec.ViewJoin;
 import java.util.ArrayList;

@@ -3,9 +3,9 @@ package io.byssus.simulation.graph;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.byssus.expressions.ValueShape.Scalar;
+import io.byssus.keys.TableName;
 import io.byssus.tables.ControlRecords;
 import io.byssus.tables.TableInput;
-import io.byssus.tables.TableName;
 import io.byssus.tables.origin.Collation;
 import io.byssus.tables.origin.Column;
 import io.byssus.tables.origin.ColumnType;

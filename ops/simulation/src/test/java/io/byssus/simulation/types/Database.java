@@ -2,12 +2,12 @@ package io.byssus.simulation.types;
 
 import io.byssus.databases.PostgresProcess;
 import io.byssus.definitions.yaml.Definitions;
+import io.byssus.keys.TableName;
 import io.byssus.mariadb.DatabaseServer;
 import io.byssus.mariadb.EmbeddedMySql;
 import io.byssus.ports.FreePorts;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.SourceDatabases;
-import io.byssus.tables.TableName;
 import io.byssus.tables.origin.Table;
 import io.byssus.testkit.Program;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.byssus.views.index;
 
 import com.google.protobuf.ByteString;
-import io.byssus.tables.RowKey;
+import io.byssus.keys.RowKey;
 import io.byssus.tables.types.TableType;
 import io.byssus.views.pipeline.RowIndexer;
 import io.byssus.views.pipeline.RowIndexer.Changes;

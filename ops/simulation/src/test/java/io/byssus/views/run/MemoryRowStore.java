@@ -1,7 +1,7 @@
 package io.byssus.views.run;
 
 import com.google.protobuf.ByteString;
-import io.byssus.tables.RowKey;
+import io.byssus.keys.RowKey;
 import io.byssus.views.pipeline.RowId;
 import io.byssus.views.pipeline.RowStore;
 import java.util.Collection;

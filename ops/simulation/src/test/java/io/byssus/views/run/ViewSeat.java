@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import io.byssus.definitions.DefinitionName;
 import io.byssus.engine.feed.SinkTarget;
+import io.byssus.keys.RowKey;
 import io.byssus.proto.definitions.v1.Generation;
-import io.byssus.tables.RowKey;
 import io.byssus.tables.origin.Table;
 import io.byssus.tables.plan.GenerationPlan;
 import io.byssus.tables.types.TableType;

@@ -1,8 +1,8 @@
 package io.byssus.systemtests.capture;
 
+import io.byssus.keys.TableName;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.ControlRecords;
-import io.byssus.tables.TableName;
 import io.byssus.tables.TableRecord;
 import io.byssus.tables.TableRecordReader;
 import java.nio.charset.StandardCharsets;

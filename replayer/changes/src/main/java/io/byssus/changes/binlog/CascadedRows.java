@@ -2,7 +2,7 @@ package io.byssus.changes.binlog;
 
 import io.byssus.changes.binlog.Cascades.Path;
 import io.byssus.changes.columns.ColumnTypes;
-import io.byssus.tables.RowKey;
+import io.byssus.keys.RowKey;
 import io.debezium.relational.Column;
 import io.debezium.relational.Table;
 import io.debezium.relational.TableId;

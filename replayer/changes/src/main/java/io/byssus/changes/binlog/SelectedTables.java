@@ -1,6 +1,6 @@
 package io.byssus.changes.binlog;
 
-import io.byssus.tables.TableName;
+import io.byssus.keys.TableName;
 import io.byssus.tables.TableSelection;
 import io.debezium.config.Configuration;
 import io.debezium.relational.RelationalTableFilters;

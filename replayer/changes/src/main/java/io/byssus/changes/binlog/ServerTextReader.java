@@ -7,7 +7,7 @@ import io.byssus.changes.columns.Connector;
 import io.byssus.changes.columns.Options;
 import io.byssus.changes.database.ColumnNotice;
 import io.byssus.changes.database.TableReader;
-import io.byssus.tables.TableName;
+import io.byssus.keys.TableName;
 import io.byssus.tables.flow.RowQuery;
 import io.byssus.tables.origin.DatabaseException;
 import java.io.ByteArrayOutputStream;

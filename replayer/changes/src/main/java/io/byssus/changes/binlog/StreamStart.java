@@ -2,7 +2,7 @@ package io.byssus.changes.binlog;
 
 import io.byssus.changes.database.ChangeStream;
 import io.byssus.changes.database.StreamMark;
-import io.byssus.tables.TableName;
+import io.byssus.keys.TableName;
 import io.debezium.DebeziumException;
 import io.debezium.connector.mariadb.MariaDbOffsetContext;
 import io.debezium.connector.mariadb.MariaDbPartition;

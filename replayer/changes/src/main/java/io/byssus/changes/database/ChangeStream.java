@@ -1,8 +1,8 @@
 package io.byssus.changes.database;
 
+import io.byssus.keys.TableName;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.StaleColumns;
-import io.byssus.tables.TableName;
 import io.byssus.tables.origin.DatabaseException;
 import java.time.Duration;
 import java.util.Collection;

@@ -1,6 +1,6 @@
 package io.byssus.changes.database;
 
-import io.byssus.tables.TableName;
+import io.byssus.keys.TableName;
 import io.byssus.tables.TableSelection;
 import java.util.Collection;
 import java.util.List;

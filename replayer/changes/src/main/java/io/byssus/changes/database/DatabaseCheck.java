@@ -1,8 +1,8 @@
 package io.byssus.changes.database;
 
+import io.byssus.keys.TableName;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.ControlRecords;
-import io.byssus.tables.TableName;
 import io.byssus.tables.TableSelection;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.byssus.changes.database;
 
-import io.byssus.tables.RowKey;
+import io.byssus.keys.RowKey;
 
 /**
  * A row as it is written to its table's topic.

@@ -1,7 +1,7 @@
 package io.byssus.changes.database;
 
+import io.byssus.keys.TableName;
 import io.byssus.tables.LoggedRow;
-import io.byssus.tables.TableName;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.connect.source.SourceRecord;

@@ -3,7 +3,7 @@ package io.byssus.changes.database;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.SerializableString;
 import com.fasterxml.jackson.core.io.SerializedString;
-import io.byssus.tables.RowKey;
+import io.byssus.keys.RowKey;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Function;

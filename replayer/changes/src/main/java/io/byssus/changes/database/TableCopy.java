@@ -1,6 +1,6 @@
 package io.byssus.changes.database;
 
-import io.byssus.tables.RowKey;
+import io.byssus.keys.RowKey;
 import io.byssus.tables.origin.DatabaseException;
 import java.util.List;
 import java.util.Optional;

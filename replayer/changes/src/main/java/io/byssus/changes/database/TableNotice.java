@@ -1,8 +1,8 @@
 package io.byssus.changes.database;
 
 import io.byssus.clustermap.health.SkippedChanges;
+import io.byssus.keys.TableName;
 import io.byssus.tables.StaleColumns;
-import io.byssus.tables.TableName;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

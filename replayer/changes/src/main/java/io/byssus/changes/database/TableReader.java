@@ -1,6 +1,6 @@
 package io.byssus.changes.database;
 
-import io.byssus.tables.TableName;
+import io.byssus.keys.TableName;
 import io.byssus.tables.flow.RowQuery;
 import io.byssus.tables.origin.DatabaseException;
 import java.util.Collection;

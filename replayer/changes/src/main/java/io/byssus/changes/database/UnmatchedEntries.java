@@ -2,8 +2,8 @@ package io.byssus.changes.database;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.byssus.keys.TableName;
 import io.byssus.runtime.config.Spelling;
-import io.byssus.tables.TableName;
 import io.byssus.tables.TablePatterns;
 import io.byssus.tables.TableSelection;
 import java.net.URLEncoder;

@@ -3,7 +3,7 @@ package io.byssus.changes.dynamodb;
 import io.byssus.changes.database.Row;
 import io.byssus.changes.database.RowChange;
 import io.byssus.changes.database.TableNotice;
-import io.byssus.tables.TableName;
+import io.byssus.keys.TableName;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

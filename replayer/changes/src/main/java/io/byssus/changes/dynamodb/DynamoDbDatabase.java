@@ -5,7 +5,7 @@ import io.byssus.changes.database.Database;
 import io.byssus.changes.database.DatabaseCheck;
 import io.byssus.changes.database.TableReader;
 import io.byssus.changes.database.UnmatchedEntries;
-import io.byssus.tables.TableName;
+import io.byssus.keys.TableName;
 import io.byssus.tables.TablePatterns;
 import io.byssus.tables.dynamodb.DynamoDbClients;
 import java.util.ArrayList;

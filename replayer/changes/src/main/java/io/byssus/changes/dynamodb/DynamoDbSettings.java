@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.byssus.changes.database.ChangeStream;
 import io.byssus.changes.database.UnmatchedEntries;
+import io.byssus.keys.TableName;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
-import io.byssus.tables.TableName;
 import io.byssus.tables.TablePattern;
 import io.byssus.tables.TablePatterns;
 import io.byssus.tables.dynamodb.DynamoDbClients;

@@ -2,7 +2,7 @@ package io.byssus.changes.dynamodb;
 
 import io.byssus.changes.database.TableReader;
 import io.byssus.clustermap.Backoff;
-import io.byssus.tables.TableName;
+import io.byssus.keys.TableName;
 import io.byssus.tables.dynamodb.DynamoDbClients;
 import io.byssus.tables.origin.DatabaseException;
 import java.time.Duration;

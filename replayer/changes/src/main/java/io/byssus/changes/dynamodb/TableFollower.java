@@ -3,7 +3,7 @@ package io.byssus.changes.dynamodb;
 import io.byssus.changes.database.RowChange.Op;
 import io.byssus.changes.database.TableNotice.Kind;
 import io.byssus.changes.dynamodb.StreamProgress.Cursor;
-import io.byssus.tables.TableName;
+import io.byssus.keys.TableName;
 import io.byssus.tables.dynamodb.DynamoDbClients;
 import java.time.Duration;
 import java.time.Instant;

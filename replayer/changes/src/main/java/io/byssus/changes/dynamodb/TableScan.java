@@ -6,7 +6,7 @@ import io.byssus.changes.database.LogPosition;
 import io.byssus.changes.database.Row;
 import io.byssus.changes.database.SnapshotRate;
 import io.byssus.changes.database.TableCopy;
-import io.byssus.tables.RowKey;
+import io.byssus.keys.RowKey;
 import io.byssus.tables.dynamodb.DynamoDbClients;
 import io.byssus.tables.origin.DatabaseException;
 import java.time.Duration;

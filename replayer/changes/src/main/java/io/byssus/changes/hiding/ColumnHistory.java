@@ -3,7 +3,7 @@ package io.byssus.changes.hiding;
 import io.byssus.changes.database.ColumnNotice.Columns;
 import io.byssus.changes.database.CompressedJson;
 import io.byssus.clustermap.health.DefinitionHealth;
-import io.byssus.tables.TableName;
+import io.byssus.keys.TableName;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

@@ -5,7 +5,7 @@ import static io.byssus.changes.hiding.ColumnHistory.lower;
 import io.byssus.changes.database.ColumnNotice;
 import io.byssus.changes.database.ColumnNotice.Columns;
 import io.byssus.changes.hiding.ColumnHistory.Table;
-import io.byssus.tables.TableName;
+import io.byssus.keys.TableName;
 import io.byssus.tables.TablePattern;
 import io.byssus.tables.TablePatterns;
 import io.byssus.tables.TableSelection;

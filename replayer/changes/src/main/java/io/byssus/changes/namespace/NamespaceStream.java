@@ -14,7 +14,7 @@ import io.byssus.client.Namespace;
 import io.byssus.client.NamespaceChanges;
 import io.byssus.client.RecordChange;
 import io.byssus.client.StoredRecord;
-import io.byssus.tables.TableName;
+import io.byssus.keys.TableName;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;

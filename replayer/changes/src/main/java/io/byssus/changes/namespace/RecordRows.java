@@ -12,7 +12,7 @@ import io.byssus.changes.database.Row;
 import io.byssus.client.Key;
 import io.byssus.client.StoredRecord;
 import io.byssus.expressions.JsonValues;
-import io.byssus.tables.RowKey;
+import io.byssus.keys.RowKey;
 import io.byssus.tables.TableRecord;
 import io.byssus.tables.namespace.NamespaceOrigin;
 import java.io.ByteArrayOutputStream;

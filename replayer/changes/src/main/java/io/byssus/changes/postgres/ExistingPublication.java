@@ -1,7 +1,7 @@
 package io.byssus.changes.postgres;
 
 import io.byssus.changes.postgres.TableDefinition.Column;
-import io.byssus.tables.TableName;
+import io.byssus.keys.TableName;
 import java.sql.Array;
 import java.sql.ResultSet;
 import java.sql.SQLException;

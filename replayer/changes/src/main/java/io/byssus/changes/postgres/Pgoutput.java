@@ -3,7 +3,7 @@ package io.byssus.changes.postgres;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.byssus.changes.postgres.TableDefinition.Column;
-import io.byssus.tables.TableName;
+import io.byssus.keys.TableName;
 import io.byssus.tables.postgres.PostgresType;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -6,7 +6,7 @@ import io.byssus.changes.database.RowJson;
 import io.byssus.changes.database.TableReader;
 import io.byssus.changes.postgres.TableDefinition.Column;
 import io.byssus.changes.postgres.TableDefinition.KeyColumn;
-import io.byssus.tables.TableName;
+import io.byssus.keys.TableName;
 import io.byssus.tables.flow.RowQuery;
 import io.byssus.tables.origin.DatabaseException;
 import io.byssus.tables.postgres.PostgresType;

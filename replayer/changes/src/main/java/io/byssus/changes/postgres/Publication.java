@@ -1,6 +1,6 @@
 package io.byssus.changes.postgres;
 
-import io.byssus.tables.TableName;
+import io.byssus.keys.TableName;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;

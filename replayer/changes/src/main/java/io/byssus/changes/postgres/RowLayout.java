@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.io.SerializedString;
 import io.byssus.changes.database.Row;
 import io.byssus.changes.database.RowJson;
 import io.byssus.changes.postgres.TableDefinition.Column;
-import io.byssus.tables.RowKey;
+import io.byssus.keys.RowKey;
 import io.byssus.tables.postgres.PostgresType;
 import java.util.ArrayList;
 import java.util.HashSet;

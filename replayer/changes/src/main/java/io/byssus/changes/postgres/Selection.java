@@ -1,6 +1,6 @@
 package io.byssus.changes.postgres;
 
-import io.byssus.tables.TableName;
+import io.byssus.keys.TableName;
 import io.byssus.tables.TablePatterns;
 import io.byssus.tables.TableSelection;
 import java.util.ArrayList;

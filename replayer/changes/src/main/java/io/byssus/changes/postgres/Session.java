@@ -1,6 +1,6 @@
 package io.byssus.changes.postgres;
 
-import io.byssus.tables.TableName;
+import io.byssus.keys.TableName;
 import io.byssus.tables.origin.DatabaseException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

@@ -2,7 +2,7 @@ package io.byssus.changes.postgres;
 
 import io.byssus.changes.database.ChangeStream;
 import io.byssus.clustermap.Threads;
-import io.byssus.tables.TableName;
+import io.byssus.keys.TableName;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.byssus.changes.postgres;
 
 import io.byssus.changes.database.ColumnNotice;
+import io.byssus.keys.TableName;
 import io.byssus.tables.StaleColumns;
-import io.byssus.tables.TableName;
 import io.byssus.tables.postgres.PostgresType;
 import java.util.Collections;
 import java.util.List;

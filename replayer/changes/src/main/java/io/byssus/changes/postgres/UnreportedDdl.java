@@ -1,7 +1,7 @@
 package io.byssus.changes.postgres;
 
 import com.google.common.collect.ImmutableMap;
-import io.byssus.tables.TableName;
+import io.byssus.keys.TableName;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,6 +1,6 @@
 package io.byssus.changes.source;
 
-import io.byssus.tables.TableName;
+import io.byssus.keys.TableName;
 import io.byssus.tables.origin.DatabaseException;
 import java.io.IOException;
 import java.util.HashMap;

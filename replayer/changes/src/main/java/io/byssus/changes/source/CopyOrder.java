@@ -1,7 +1,7 @@
 package io.byssus.changes.source;
 
 import io.byssus.changes.source.DueCopies.Due;
-import io.byssus.tables.TableName;
+import io.byssus.keys.TableName;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;

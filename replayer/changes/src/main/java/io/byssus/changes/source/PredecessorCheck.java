@@ -6,14 +6,13 @@ import io.byssus.clustermap.health.SkippedChanges;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.engine.OffsetBackup;
-import io.byssus.engine.tracking.SourceWait;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.definitions.v1.PartStatus.Role;
 import io.byssus.runtime.ServiceLoop;
-import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.TableGeneration;
+import io.byssus.tables.flow.SourceBarrier;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -127,8 +126,7 @@ final class PredecessorCheck implements AutoCloseable {
     var source =
         TableGeneration.fetch(context.controlPlane(), generation.definition(), old.number());
     progress = "waiting for generation %d to read the database's log".formatted(old.number());
-    try (Topics topics = context.kafka().topics(context.clusterName());
-        var wait = new SourceWait(source, Set.of(), topics, context)) {
+    try (var wait = new SourceBarrier(source, Set.of(), context)) {
       long activeMs = startMs;
       while (!wait.step()) {
         long nowMs = CLOCK.millis();

@@ -2,11 +2,11 @@ package io.byssus.changes.source;
 
 import io.byssus.changes.database.ChangeStream;
 import io.byssus.changes.database.LogEnd;
+import io.byssus.keys.TableName;
 import io.byssus.proto.kv.v1.ResultCondition.Code;
 import io.byssus.tables.Probe;
 import io.byssus.tables.Probe.Response;
 import io.byssus.tables.StaleColumns;
-import io.byssus.tables.TableName;
 import io.byssus.tables.flow.HeldTables;
 import io.byssus.tables.origin.DatabaseException;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.byssus.changes.source;
 import io.byssus.changes.database.ChangeStream;
 import io.byssus.changes.database.LogEnd;
 import io.byssus.changes.source.TopicRecords.Position;
-import io.byssus.tables.TableName;
+import io.byssus.keys.TableName;
 import io.byssus.tables.origin.DatabaseException;
 import java.util.Collection;
 import java.util.Comparator;

@@ -2,10 +2,10 @@ package io.byssus.changes.source;
 
 import com.google.common.collect.Sets;
 import io.byssus.changes.hiding.HiddenColumnGuard;
+import io.byssus.keys.TableName;
 import io.byssus.proto.kv.v1.ResultCondition.Code;
 import io.byssus.tables.Probe;
 import io.byssus.tables.StaleColumns;
-import io.byssus.tables.TableName;
 import java.util.Optional;
 import java.util.Set;
 

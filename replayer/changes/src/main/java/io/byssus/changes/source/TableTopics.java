@@ -2,13 +2,13 @@ package io.byssus.changes.source;
 
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
+import io.byssus.keys.TableName;
 import io.byssus.runtime.Await;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.TopicReader;
 import io.byssus.runtime.kafka.TopicSpec;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeTopics;
-import io.byssus.tables.TableName;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,8 +1,8 @@
 package io.byssus.changes.source;
 
 import io.byssus.changes.database.Row;
-import io.byssus.tables.RowKey;
-import io.byssus.tables.TableName;
+import io.byssus.keys.RowKey;
+import io.byssus.keys.TableName;
 import java.io.IOException;
 import java.util.Iterator;
 import java.util.List;

@@ -1,16 +1,16 @@
 package io.byssus.changes.source;
 
 import com.google.common.collect.Sets;
+import io.byssus.keys.RowKey;
+import io.byssus.keys.TableName;
 import io.byssus.model.Formats;
 import io.byssus.tables.CaptureJson;
 import io.byssus.tables.ControlRecords;
 import io.byssus.tables.Cut;
 import io.byssus.tables.MissingColumns;
 import io.byssus.tables.Probe;
-import io.byssus.tables.RowKey;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.StaleColumns;
-import io.byssus.tables.TableName;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;

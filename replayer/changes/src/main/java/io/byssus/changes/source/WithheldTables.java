@@ -4,7 +4,7 @@ import io.byssus.changes.database.ChangeStream;
 import io.byssus.changes.database.Database;
 import io.byssus.changes.database.DatabaseCheck;
 import io.byssus.changes.hiding.HiddenColumnGuard;
-import io.byssus.tables.TableName;
+import io.byssus.keys.TableName;
 import io.byssus.tables.TableSelection;
 import java.util.List;
 import java.util.Map;

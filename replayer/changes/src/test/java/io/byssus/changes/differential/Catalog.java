@@ -1,6 +1,6 @@
 package io.byssus.changes.differential;
 
-import io.byssus.tables.TableName;
+import io.byssus.keys.TableName;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.definitions.yaml.Definitions;
+import io.byssus.keys.TableName;
 import io.byssus.tables.ChangeSourceSpec;
-import io.byssus.tables.TableName;
 import io.byssus.tables.dynamodb.DynamoDbOrigin;
 import java.util.List;
 import java.util.Map;

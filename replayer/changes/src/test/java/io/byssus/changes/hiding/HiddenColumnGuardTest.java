@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.byssus.changes.database.ColumnNotice;
 import io.byssus.changes.database.ColumnNotice.Columns;
-import io.byssus.tables.TableName;
+import io.byssus.keys.TableName;
 import io.byssus.tables.TableSelection;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.databases.PostgresProcess;
+import io.byssus.keys.RowKey;
+import io.byssus.keys.TableName;
 import io.byssus.ports.FreePorts;
-import io.byssus.tables.RowKey;
 import io.byssus.tables.SnapshotRequest;
-import io.byssus.tables.TableName;
 import io.byssus.testkit.Program;
 import java.nio.file.Path;
 import java.sql.Connection;

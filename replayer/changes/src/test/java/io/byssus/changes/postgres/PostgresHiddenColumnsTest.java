@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.byssus.databases.PostgresProcess;
+import io.byssus.keys.TableName;
 import io.byssus.ports.FreePorts;
 import io.byssus.tables.ChangeSourceSpec;
-import io.byssus.tables.TableName;
 import io.byssus.testkit.Program;
 import java.nio.file.Path;
 import java.util.List;

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.kafka.EmbeddedKafka;
+import io.byssus.keys.RowKey;
+import io.byssus.keys.TableName;
 import io.byssus.proto.changes.v1.Change;
 import io.byssus.proto.changes.v1.ChangeServiceGrpc;
 import io.byssus.proto.changes.v1.SubscribeRequest;
@@ -20,8 +22,6 @@ import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeTopics;
-import io.byssus.tables.RowKey;
-import io.byssus.tables.TableName;
 import io.byssus.tables.subscriptions.SubscriptionHost;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;

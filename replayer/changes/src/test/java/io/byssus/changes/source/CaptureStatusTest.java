@@ -3,7 +3,7 @@ package io.byssus.changes.source;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.byssus.clustermap.health.SkippedChanges;
-import io.byssus.tables.TableName;
+import io.byssus.keys.TableName;
 import java.time.Clock;
 import java.util.List;
 import java.util.Optional;

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.keys.TableName;
 import io.byssus.mariadb.EmbeddedMariaDb;
 import io.byssus.tables.SnapshotRequest;
-import io.byssus.tables.TableName;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

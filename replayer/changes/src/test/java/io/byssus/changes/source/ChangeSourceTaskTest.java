@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.keys.TableName;
 import io.byssus.mariadb.EmbeddedMariaDb;
-import io.byssus.tables.TableName;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -3,7 +3,7 @@ package io.byssus.changes.source;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.byssus.engine.KeyIndexes;
-import io.byssus.tables.RowKey;
+import io.byssus.keys.RowKey;
 import java.util.HashSet;
 import java.util.Random;
 import java.util.Set;

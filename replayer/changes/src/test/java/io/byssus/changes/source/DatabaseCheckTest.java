@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.changes.database.Database;
 import io.byssus.changes.database.DatabaseCheck;
+import io.byssus.keys.TableName;
 import io.byssus.mariadb.DatabaseServer;
 import io.byssus.mariadb.EmbeddedMariaDb;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.tables.ChangeSourceSpec;
-import io.byssus.tables.TableName;
 import io.byssus.tables.mysql.DatabaseConnection.Engine;
 import java.nio.file.Path;
 import java.util.HashMap;

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.changes.source.DueCopies.Due;
+import io.byssus.keys.TableName;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.StaleColumns;
-import io.byssus.tables.TableName;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.changes.database.ClusterClients;
+import io.byssus.keys.TableName;
 import io.byssus.mariadb.EmbeddedMariaDb;
 import io.byssus.model.Formats;
 import io.byssus.tables.LargeValues;
 import io.byssus.tables.SnapshotRequest;
-import io.byssus.tables.TableName;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

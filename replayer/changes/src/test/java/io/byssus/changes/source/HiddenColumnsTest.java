@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.keys.TableName;
 import io.byssus.mariadb.DatabaseServer;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ColumnUse;
 import io.byssus.tables.SnapshotRequest;
-import io.byssus.tables.TableName;
 import io.byssus.tables.mysql.DatabaseConnection.Engine;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,9 +3,9 @@ package io.byssus.changes.source;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.keys.TableName;
 import io.byssus.mariadb.EmbeddedMariaDb;
 import io.byssus.tables.SnapshotRequest;
-import io.byssus.tables.TableName;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

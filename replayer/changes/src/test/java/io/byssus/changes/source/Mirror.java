@@ -1,8 +1,8 @@
 package io.byssus.changes.source;
 
 import com.google.common.collect.Maps;
-import io.byssus.tables.RowKey;
-import io.byssus.tables.TableName;
+import io.byssus.keys.RowKey;
+import io.byssus.keys.TableName;
 import io.byssus.tables.TableRecord;
 import io.byssus.tables.TableRecordReader;
 import java.nio.charset.StandardCharsets;

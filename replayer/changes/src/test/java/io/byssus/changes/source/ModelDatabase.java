@@ -9,7 +9,7 @@ import io.byssus.changes.database.LogPosition;
 import io.byssus.changes.database.Row;
 import io.byssus.changes.database.TableCopy;
 import io.byssus.changes.database.TableNotice;
-import io.byssus.tables.RowKey;
+import io.byssus.keys.RowKey;
 import io.byssus.tables.origin.DatabaseException;
 import java.sql.SQLException;
 import java.time.Duration;

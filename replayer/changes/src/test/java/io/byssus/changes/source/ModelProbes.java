@@ -2,9 +2,9 @@ package io.byssus.changes.source;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.keys.TableName;
 import io.byssus.tables.ColumnUse;
 import io.byssus.tables.Probe;
-import io.byssus.tables.TableName;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,7 +1,7 @@
 package io.byssus.changes.source;
 
 import io.byssus.changes.database.ChangeStream;
-import io.byssus.tables.TableName;
+import io.byssus.keys.TableName;
 import java.util.Map;
 import org.apache.kafka.connect.source.SourceTaskContext;
 

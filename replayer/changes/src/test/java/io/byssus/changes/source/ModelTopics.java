@@ -1,7 +1,7 @@
 package io.byssus.changes.source;
 
 import io.byssus.changes.hiding.HiddenColumnGuard;
-import io.byssus.tables.TableName;
+import io.byssus.keys.TableName;
 import io.byssus.tables.TableSelection;
 import java.util.List;
 import java.util.Map;

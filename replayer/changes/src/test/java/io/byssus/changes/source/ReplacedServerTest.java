@@ -8,9 +8,9 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.keys.TableName;
 import io.byssus.mariadb.DatabaseServer;
 import io.byssus.tables.SnapshotRequest;
-import io.byssus.tables.TableName;
 import io.byssus.tables.mysql.DatabaseConnection.Engine;
 import io.byssus.testkit.proxy.FaultProxy;
 import io.byssus.testkit.proxy.ProxyLoop;

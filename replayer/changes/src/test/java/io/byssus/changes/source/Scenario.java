@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.byssus.keys.TableName;
 import io.byssus.mariadb.DatabaseServer;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.tables.ChangeSourceSpec;
-import io.byssus.tables.TableName;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.ResultSet;

@@ -1,11 +1,11 @@
 package io.byssus.changes.source;
 
+import io.byssus.keys.TableName;
 import io.byssus.model.ResultConditions;
 import io.byssus.proto.kv.v1.ResultCondition.Code;
 import io.byssus.tables.CaptureJson;
 import io.byssus.tables.ColumnUse;
 import io.byssus.tables.Probe;
-import io.byssus.tables.TableName;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;

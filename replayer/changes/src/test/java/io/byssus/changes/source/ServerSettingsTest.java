@@ -4,9 +4,9 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.keys.TableName;
 import io.byssus.mariadb.DatabaseServer;
 import io.byssus.tables.ChangeSourceSpec;
-import io.byssus.tables.TableName;
 import io.byssus.tables.mysql.DatabaseConnection;
 import io.byssus.tables.mysql.DatabaseConnection.Engine;
 import java.nio.file.Path;

@@ -3,10 +3,10 @@ package io.byssus.changes.source;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.keys.RowKey;
+import io.byssus.keys.TableName;
 import io.byssus.mariadb.EmbeddedMariaDb;
-import io.byssus.tables.RowKey;
 import io.byssus.tables.SnapshotRequest;
-import io.byssus.tables.TableName;
 import io.byssus.testkit.Background;
 import java.sql.Connection;
 import java.sql.ResultSet;

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.byssus.changes.database.ColumnNotice.Columns;
 import io.byssus.changes.hiding.HiddenColumnGuard;
+import io.byssus.keys.TableName;
 import io.byssus.proto.kv.v1.ResultCondition.Code;
 import io.byssus.tables.StaleColumns;
-import io.byssus.tables.TableName;
 import io.byssus.tables.TableSelection;
 import java.util.List;
 import java.util.Map;

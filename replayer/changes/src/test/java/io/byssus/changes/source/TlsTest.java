@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.keys.TableName;
 import io.byssus.mariadb.DatabaseServer;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.tables.ChangeSourceSpec;
-import io.byssus.tables.TableName;
 import io.byssus.tables.mysql.DatabaseConnection;
 import io.byssus.tables.mysql.DatabaseConnection.Engine;
 import io.byssus.tables.origin.Tls;

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.byssus.expressions.JsonValues;
 import io.byssus.expressions.ValueShape.Scalar;
+import io.byssus.keys.RowKey;
+import io.byssus.keys.TableName;
 import io.byssus.tables.ChangeSourceSpec;
-import io.byssus.tables.RowKey;
 import io.byssus.tables.SourceDatabases;
-import io.byssus.tables.TableName;
 import io.byssus.tables.TableRecord;
 import io.byssus.tables.TableRecordReader;
 import io.byssus.tables.origin.Column;

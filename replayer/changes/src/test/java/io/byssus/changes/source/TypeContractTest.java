@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.changes.dynamodb.DynamoDbCapture;
 import io.byssus.databases.PostgresProcess;
+import io.byssus.keys.TableName;
 import io.byssus.mariadb.DatabaseServer;
 import io.byssus.ports.FreePorts;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.tables.ChangeSourceSpec;
-import io.byssus.tables.TableName;
 import io.byssus.tables.mysql.DatabaseConnection.Engine;
 import io.byssus.tables.mysql.MySqlType;
 import io.byssus.tables.origin.ColumnType.Kind;

@@ -1,10 +1,10 @@
 package io.byssus.engine.feed;
 
 import io.byssus.engine.letters.DeadLetters;
+import io.byssus.keys.TableName;
 import io.byssus.tables.ColumnUse;
 import io.byssus.tables.LoggedRow;
 import io.byssus.tables.MissingColumns;
-import io.byssus.tables.TableName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -2,8 +2,9 @@ package io.byssus.engine.feed;
 
 import io.byssus.clustermap.Threads;
 import io.byssus.definitions.family.TakeOverRequiredException;
-import io.byssus.tables.KeyExpression;
-import io.byssus.tables.TableName;
+import io.byssus.keys.KeyExpression;
+import io.byssus.keys.TableName;
+import io.byssus.tables.types.FieldUses;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,7 +58,7 @@ public final class CacheInvalidation implements SinkTarget {
   public CacheInvalidation(Cache cache, KeyExpression name, Duration fillTime) {
     this.cache = cache;
     this.name = name;
-    this.columns = name.columns();
+    this.columns = FieldUses.keyColumns(name);
     this.fillTime = fillTime;
   }
 

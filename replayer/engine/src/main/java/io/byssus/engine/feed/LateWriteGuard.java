@@ -1,6 +1,6 @@
 package io.byssus.engine.feed;
 
-import io.byssus.tables.TableName;
+import io.byssus.keys.TableName;
 import io.byssus.tables.TableRecord;
 import java.time.Duration;
 import java.time.Instant;

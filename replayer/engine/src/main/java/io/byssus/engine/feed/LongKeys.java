@@ -3,8 +3,8 @@ package io.byssus.engine.feed;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.hash.Hashing;
+import io.byssus.keys.RowKey;
 import io.byssus.model.ErrorValue;
-import io.byssus.tables.RowKey;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 

@@ -4,7 +4,7 @@ import io.byssus.client.ByssusClient;
 import io.byssus.client.Consistency;
 import io.byssus.client.Key;
 import io.byssus.client.ReadOptions;
-import io.byssus.tables.TableName;
+import io.byssus.keys.TableName;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.byssus.engine.feed;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.byssus.tables.RowKey;
+import io.byssus.keys.RowKey;
 import io.byssus.tables.TableRecord;
 import java.util.Optional;
 import org.apache.kafka.clients.consumer.ConsumerRecord;

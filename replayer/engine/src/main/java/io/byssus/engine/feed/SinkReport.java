@@ -2,10 +2,10 @@ package io.byssus.engine.feed;
 
 import io.byssus.clustermap.health.PartStates;
 import io.byssus.engine.tracking.MissedDeletions;
+import io.byssus.keys.TableName;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.definitions.v1.PartStatus.Reason;
 import io.byssus.proto.definitions.v1.PartStatus.Role;
-import io.byssus.tables.TableName;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

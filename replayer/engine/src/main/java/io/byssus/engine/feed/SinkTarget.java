@@ -1,6 +1,6 @@
 package io.byssus.engine.feed;
 
-import io.byssus.tables.TableName;
+import io.byssus.keys.TableName;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

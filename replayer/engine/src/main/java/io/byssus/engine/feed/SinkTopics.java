@@ -1,7 +1,7 @@
 package io.byssus.engine.feed;
 
+import io.byssus.keys.TableName;
 import io.byssus.tables.ChangeTopics;
-import io.byssus.tables.TableName;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package io.byssus.engine.feed;
 
 import com.google.protobuf.ByteString;
-import io.byssus.tables.RowKey;
+import io.byssus.keys.RowKey;
 import io.byssus.tables.TableRecord;
 import java.util.List;
 

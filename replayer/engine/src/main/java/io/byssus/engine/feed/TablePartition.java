@@ -1,7 +1,7 @@
 package io.byssus.engine.feed;
 
-import io.byssus.tables.RowKey;
-import io.byssus.tables.TableName;
+import io.byssus.keys.RowKey;
+import io.byssus.keys.TableName;
 
 /**
  * One partition of a table's topic.

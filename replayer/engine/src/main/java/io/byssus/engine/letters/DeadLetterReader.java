@@ -1,6 +1,7 @@
 package io.byssus.engine.letters;
 
 import com.google.protobuf.ByteString;
+import io.byssus.keys.TableName;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.changes.v1.DeadLetter;
@@ -10,7 +11,6 @@ import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.TopicReader;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeTopics;
-import io.byssus.tables.TableName;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -7,6 +7,7 @@ import io.byssus.engine.streams.SortedStore;
 import io.byssus.engine.tracking.TrackedChange.Cause;
 import io.byssus.tables.ControlRecords;
 import io.byssus.tables.TableRecord;
+import io.byssus.tables.flow.Envelope;
 import java.util.function.BooleanSupplier;
 
 /**

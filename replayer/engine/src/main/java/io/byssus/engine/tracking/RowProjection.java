@@ -2,6 +2,7 @@ package io.byssus.engine.tracking;
 
 import com.google.protobuf.ByteString;
 import io.byssus.tables.TableRecord;
+import io.byssus.tables.flow.Envelope;
 import java.util.Optional;
 import java.util.Set;
 

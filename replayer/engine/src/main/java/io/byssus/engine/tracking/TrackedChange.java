@@ -1,7 +1,7 @@
 package io.byssus.engine.tracking;
 
 import com.google.protobuf.ByteString;
-import io.byssus.tables.RowKey;
+import io.byssus.keys.RowKey;
 import java.util.Optional;
 
 /**

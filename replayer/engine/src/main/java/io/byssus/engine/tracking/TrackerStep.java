@@ -7,6 +7,7 @@ import io.byssus.engine.tracking.TrackedChange.Cause;
 import io.byssus.engine.tracking.TrackerFormat.Encoded;
 import io.byssus.tables.TableRecord;
 import io.byssus.tables.flow.DueTimes;
+import io.byssus.tables.flow.Envelope;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package io.byssus.engine.verify;
 
-import io.byssus.tables.RowKey;
-import io.byssus.tables.TableName;
+import io.byssus.keys.RowKey;
+import io.byssus.keys.TableName;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.byssus.engine.verify;
 
 import com.google.protobuf.ByteString;
-import io.byssus.tables.RowKey;
+import io.byssus.keys.RowKey;
 import io.byssus.tables.flow.SourceRows;
 import java.util.Collection;
 import java.util.Iterator;

@@ -1,8 +1,8 @@
 package io.byssus.engine.verify;
 
 import com.google.protobuf.ByteString;
+import io.byssus.keys.RowKey;
 import io.byssus.model.Limits;
-import io.byssus.tables.RowKey;
 import io.byssus.tables.TableRecord;
 import java.util.Collection;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.byssus.engine.verify;
 
+import io.byssus.keys.RowKey;
+import io.byssus.keys.TableName;
 import io.byssus.runtime.Await;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.TopicReader;
 import io.byssus.tables.ChangeTopics;
-import io.byssus.tables.RowKey;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.SnapshotRequests;
-import io.byssus.tables.TableName;
 import io.byssus.tables.TableRecord;
 import io.byssus.tables.TableRecordReader;
 import io.byssus.tables.origin.DatabaseException;

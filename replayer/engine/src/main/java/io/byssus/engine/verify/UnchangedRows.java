@@ -1,6 +1,6 @@
 package io.byssus.engine.verify;
 
-import io.byssus.tables.RowKey;
+import io.byssus.keys.RowKey;
 import io.byssus.tables.TableRecord;
 import java.util.HashSet;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package io.byssus.engine.feed;
 
+import io.byssus.keys.TableName;
 import io.byssus.tables.ControlRecords;
-import io.byssus.tables.TableName;
 import io.byssus.tables.TableRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.byssus.engine.feed;
 
+import io.byssus.keys.RowKey;
 import io.byssus.tables.ControlRecords;
-import io.byssus.tables.RowKey;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

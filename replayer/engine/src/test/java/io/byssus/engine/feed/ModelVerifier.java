@@ -1,7 +1,7 @@
 package io.byssus.engine.feed;
 
 import io.byssus.engine.verify.UnchangedRows;
-import io.byssus.tables.RowKey;
+import io.byssus.keys.RowKey;
 import io.byssus.tables.TableRecord;
 import io.byssus.tables.TableRecordReader;
 import java.util.ArrayList;

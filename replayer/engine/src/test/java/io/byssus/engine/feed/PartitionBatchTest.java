@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.keys.KeyExpression;
+import io.byssus.keys.TableName;
 import io.byssus.tables.ColumnUse;
 import io.byssus.tables.ControlRecords;
-import io.byssus.tables.KeyExpression;
 import io.byssus.tables.MissingColumns;
-import io.byssus.tables.TableName;
 import io.byssus.tables.TableRecord;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -3,10 +3,10 @@ package io.byssus.engine.feed;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.byssus.kafka.EmbeddedKafka;
+import io.byssus.keys.TableName;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeTopics;
-import io.byssus.tables.TableName;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import io.byssus.keys.TableName;
 import io.byssus.tables.ControlRecords;
 import io.byssus.tables.TableInput;
-import io.byssus.tables.TableName;
 import io.byssus.testkit.RandomRuns;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,10 +1,11 @@
 package io.byssus.signals.epochs;
 
 import com.google.common.collect.Maps;
+import com.google.common.io.Closer;
 import io.byssus.definitions.family.NextWork;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.WorkTopics;
-import io.byssus.engine.GroupMember;
+import io.byssus.engine.GroupLoop;
 import io.byssus.engine.feed.ResultTopics;
 import io.byssus.engine.streams.RecordGate;
 import io.byssus.runtime.PollInterval;
@@ -24,7 +25,6 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.Consumer;
-import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.RangeAssignor;
 import org.apache.kafka.clients.producer.Producer;
@@ -55,7 +55,6 @@ public final class OwnerLoop implements AutoCloseable {
   private final Set<String> inputTopics;
   private final List<TopicPartition> inputs;
   private final List<TopicPartition> inputMarks;
-  private final GroupMember member;
   private final ServiceLoop loop;
   private final EpochGate gate;
 
@@ -75,14 +74,10 @@ public final class OwnerLoop implements AutoCloseable {
     inputs = inputTopics.stream().flatMap(topic -> topics.partitions(topic).stream()).toList();
     inputMarks = newQueue().marks();
     // Each topic of cuts has one partition, so the first member gets all.
-    member =
-        new GroupMember(context.kafka(), group, group, RangeAssignor.class)
-            .with("max.poll.interval.ms", MAX_POLL_INTERVAL_MILLIS);
     loop =
-        ServiceLoop.named(group)
-            .backoff(Duration.ofMillis(100), Duration.ofSeconds(10))
-            .unblockWith(member::wakeup)
-            .build(this::run);
+        new GroupLoop(context.kafka(), group, group, RangeAssignor.class)
+            .with("max.poll.interval.ms", MAX_POLL_INTERVAL_MILLIS)
+            .build(Session::new);
     gate = new EpochGate(loop::wakeUp);
     loop.start();
   }
@@ -141,28 +136,17 @@ public final class OwnerLoop implements AutoCloseable {
     loop.close();
   }
 
-  private void run() {
-    try (Topics topics = context.kafka().topics(context.clusterName());
-        Producer<byte[], byte[]> requests = context.kafka().producer(group + ".cuts", Map.of());
-        Consumer<byte[], byte[]> consumer = member.open();
-        var session = new Session(topics, requests, consumer)) {
-      while (loop.isOpen()) {
-        session.step();
-        loop.succeeded();
-      }
-    }
-  }
-
   /**
    * The state of one consumer. Each rebalance revokes all partitions, and so replaces the owner.
    */
-  private final class Session implements ConsumerRebalanceListener, AutoCloseable {
+  private final class Session implements GroupLoop.Session {
     private final Topics topics;
     private final Producer<byte[], byte[]> requests;
     private final Consumer<byte[], byte[]> consumer;
     private final Set<String> existing = new HashSet<>();
     private final Set<String> unread = new HashSet<>();
     private CutQueue queue = newQueue();
+    private final Set<String> cutTopics = Set.copyOf(queue.topics());
 
     // Null unless this member is the owner.
     private KafkaEpochLog clients;
@@ -175,34 +159,41 @@ public final class OwnerLoop implements AutoCloseable {
     private long trimAt = System.nanoTime();
     private long keepOffsetsAt;
 
-    Session(Topics topics, Producer<byte[], byte[]> requests, Consumer<byte[], byte[]> consumer) {
-      this.topics = topics;
-      this.requests = requests;
+    Session(Consumer<byte[], byte[]> consumer, Closer closer) {
       this.consumer = consumer;
+      topics = context.kafka().topics(context.clusterName());
+      closer.register(topics::close);
+      requests = closer.register(context.kafka().producer(group + ".cuts", Map.of()));
+      closer.register(this::resign);
     }
 
-    void step() {
-      if (consumer.subscription().isEmpty()) {
-        // Capture creates its topic of cuts at the first request.
-        if (!queue.topics().stream().allMatch(this::exists)) {
-          request();
-          loop.pause(IDLE_POLL);
-          return;
-        }
-        consumer.subscribe(queue.topics(), this);
+    @Override
+    public Set<String> topics() {
+      // Capture creates its topic of cuts at the first request.
+      if (cutTopics.stream().allMatch(this::exists)) {
+        return cutTopics;
       }
+      request();
+      loop.succeeded();
+      loop.pause(IDLE_POLL);
+      return Set.of();
+    }
+
+    @Override
+    public void step() {
       ConsumerRecords<byte[], byte[]> cuts = consumer.poll(pollTimeout());
-      if (!owns) {
-        follow();
-        return;
-      }
       try {
-        lead(cuts);
+        if (owns) {
+          lead(cuts);
+        } else {
+          follow();
+        }
       } catch (RebalanceInProgressException | CommitFailedException e) {
         log.info("{} interrupts an epoch for a rebalance: {}", group, e.toString());
-        close();
+        resign();
         consumer.enforceRebalance();
       }
+      loop.succeeded();
     }
 
     private boolean exists(String topic) {
@@ -321,11 +312,10 @@ public final class OwnerLoop implements AutoCloseable {
 
     @Override
     public void onPartitionsRevoked(Collection<TopicPartition> revoked) {
-      close();
+      resign();
     }
 
-    @Override
-    public void close() {
+    private void resign() {
       owns = false;
       idleAt = Optional.empty();
       owner = null;

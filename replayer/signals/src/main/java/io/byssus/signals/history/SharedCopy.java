@@ -1,5 +1,6 @@
 package io.byssus.signals.history;
 
+import io.byssus.engine.GroupLoop;
 import io.byssus.engine.streams.StreamsSettings;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
@@ -16,10 +17,10 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
-import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.consumer.RangeAssignor;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -49,7 +50,7 @@ public final class SharedCopy implements AutoCloseable {
   private final Map<Integer, NavigableSet<String>> parts = new HashMap<>();
   private final Source source;
   private final LongConsumer copied;
-  private final KafkaConsumer<byte[], byte[]> member;
+  private final Consumer<byte[], byte[]> member;
   private final KafkaProducer<byte[], byte[]> producer;
   private final List<ProducerRecord<byte[], byte[]>> batch = new ArrayList<>();
   private long batchBytes;
@@ -160,7 +161,10 @@ public final class SharedCopy implements AutoCloseable {
     this.copied = copied;
     partitions.forEach(partition -> parts.put(partition.partition(), new TreeSet<>()));
     source.parts().forEach(part -> parts.get(source.partition(part, partitions.size())).add(part));
-    this.member = member(kafka, group);
+    this.member =
+        new GroupLoop(kafka, group, group, RangeAssignor.class)
+            .with("max.poll.interval.ms", (int) MAX_POLL_INTERVAL.toMillis())
+            .open();
     this.producer = producer(kafka, group);
   }
 
@@ -286,13 +290,6 @@ public final class SharedCopy implements AutoCloseable {
     public void onPartitionsRevoked(Collection<TopicPartition> revoked) {
       open.clear();
     }
-  }
-
-  private static KafkaConsumer<byte[], byte[]> member(KafkaClients kafka, String group) {
-    Map<String, Object> settings = new HashMap<>(kafka.memberSettings());
-    settings.put(ConsumerConfig.GROUP_ID_CONFIG, group);
-    settings.put(ConsumerConfig.MAX_POLL_INTERVAL_MS_CONFIG, (int) MAX_POLL_INTERVAL.toMillis());
-    return kafka.consumer(group, settings);
   }
 
   private static KafkaProducer<byte[], byte[]> producer(KafkaClients kafka, String group) {

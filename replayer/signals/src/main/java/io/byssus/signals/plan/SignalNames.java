@@ -2,13 +2,13 @@ package io.byssus.signals.plan;
 
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.keys.TableName;
 import io.byssus.signals.spec.AggregateSpec;
 import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.SegmentSpec;
 import io.byssus.signals.topology.SignalTopology;
 import io.byssus.tables.ChangeTopics;
-import io.byssus.tables.TableName;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;

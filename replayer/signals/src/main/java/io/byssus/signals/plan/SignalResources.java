@@ -9,7 +9,7 @@ import io.byssus.engine.GenerationRemoval;
 import io.byssus.engine.OffsetBackup;
 import io.byssus.engine.feed.ResultTopics;
 import io.byssus.engine.streams.StreamsSettings;
-import io.byssus.tables.TableName;
+import io.byssus.keys.TableName;
 import io.byssus.runtime.kafka.TopicSpec;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.epochs.Draft;

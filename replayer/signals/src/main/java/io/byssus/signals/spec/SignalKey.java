@@ -1,7 +1,7 @@
 package io.byssus.signals.spec;
 
 import io.byssus.expressions.JsonValues;
-import io.byssus.tables.RowKey;
+import io.byssus.keys.RowKey;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Instant;

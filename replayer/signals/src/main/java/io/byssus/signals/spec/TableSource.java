@@ -2,10 +2,10 @@ package io.byssus.signals.spec;
 
 import io.byssus.definitions.DefinitionName;
 import io.byssus.expressions.CelExpression;
+import io.byssus.keys.TableName;
 import io.byssus.runtime.config.Section;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.TableKind.Trait;
-import io.byssus.tables.TableName;
 import io.byssus.tables.dynamodb.DynamoDbOrigin;
 import io.byssus.tables.namespace.NamespaceOrigin;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.byssus.signals.state;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.byssus.engine.streams.Keys;
+import io.byssus.keys.RowKey;
 import io.byssus.model.XxHash64;
 import io.byssus.signals.spec.AggregateSpec;
 import io.byssus.signals.state.ItemWindows.Item;
@@ -11,7 +12,6 @@ import io.byssus.signals.state.Step.Result;
 import io.byssus.signals.state.Step.Row;
 import io.byssus.signals.values.AggregateRow;
 import io.byssus.signals.values.SessionInputs;
-import io.byssus.tables.RowKey;
 import java.util.Set;
 import java.util.function.ToLongFunction;
 

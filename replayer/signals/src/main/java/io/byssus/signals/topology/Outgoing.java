@@ -1,6 +1,6 @@
 package io.byssus.signals.topology;
 
-import io.byssus.tables.RowKey;
+import io.byssus.keys.RowKey;
 import io.byssus.tables.flow.DueTimes;
 import java.util.List;
 import java.util.Optional;

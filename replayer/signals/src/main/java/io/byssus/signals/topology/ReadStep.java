@@ -1,7 +1,6 @@
 package io.byssus.signals.topology;
 
 import io.byssus.definitions.CopiedTopic;
-import io.byssus.engine.tracking.Envelope;
 import io.byssus.events.RegistryUnavailableException;
 import io.byssus.signals.spec.AggregateSpec;
 import io.byssus.signals.spec.EventSource;
@@ -11,6 +10,7 @@ import io.byssus.signals.state.Commit;
 import io.byssus.signals.state.Environment;
 import io.byssus.tables.ComputedTime;
 import io.byssus.tables.MissingColumns;
+import io.byssus.tables.flow.Envelope;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.util.ArrayList;

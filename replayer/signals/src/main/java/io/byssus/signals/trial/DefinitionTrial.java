@@ -2,6 +2,7 @@ package io.byssus.signals.trial;
 
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.yaml.CheckedDefinition;
+import io.byssus.keys.RowKey;
 import io.byssus.signals.events.EventPlugins;
 import io.byssus.signals.spec.AggregateSpec;
 import io.byssus.signals.spec.EventSource;
@@ -16,7 +17,6 @@ import io.byssus.signals.topology.Retraction;
 import io.byssus.signals.topology.SignalPlan;
 import io.byssus.signals.topology.TopologyTrial;
 import io.byssus.signals.topology.TopologyTrial.Change;
-import io.byssus.tables.RowKey;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.TableRecord;
 import io.byssus.tables.types.StoredTypes;

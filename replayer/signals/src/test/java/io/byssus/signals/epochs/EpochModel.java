@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Maps;
+import io.byssus.keys.TableName;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.epochs.EpochOwner.Rule;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.ColumnUse;
 import io.byssus.tables.Cut;
 import io.byssus.tables.TableInput;
-import io.byssus.tables.TableName;
 import io.byssus.tables.cuts.CutInput;
 import io.byssus.tables.cuts.CutQueue;
 import io.byssus.tables.cuts.Mark;

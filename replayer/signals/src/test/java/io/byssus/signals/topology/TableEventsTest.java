@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.keys.RowKey;
 import io.byssus.signals.spec.SignalKey;
 import io.byssus.signals.state.PartitionState;
 import io.byssus.signals.topology.TopologyTrial.Change;
 import io.byssus.signals.values.Failures;
 import io.byssus.tables.ControlRecords;
-import io.byssus.tables.RowKey;
 import io.byssus.tables.TableRecord;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,10 +1,10 @@
 package io.byssus.signals.topology;
 
 import io.byssus.definitions.yaml.Definitions;
+import io.byssus.keys.RowKey;
 import io.byssus.signals.events.EventPlugins;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.state.PartitionState;
-import io.byssus.tables.RowKey;
 import io.byssus.tables.TableRecord;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -6,6 +6,8 @@ import io.byssus.definitions.Needs;
 import io.byssus.engine.OffsetBackup;
 import io.byssus.engine.feed.CacheInvalidation;
 import io.byssus.engine.feed.SinkTarget;
+import io.byssus.keys.KeyExpression;
+import io.byssus.keys.TableName;
 import io.byssus.proto.definitions.v1.Endpoint;
 import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.runtime.config.HostPort;
@@ -17,8 +19,7 @@ import io.byssus.sinks.SinkInput;
 import io.byssus.sinks.SinkSpec;
 import io.byssus.sinks.TargetSpec;
 import io.byssus.sinks.TopicHistory;
-import io.byssus.tables.KeyExpression;
-import io.byssus.tables.TableName;
+import io.byssus.tables.types.FieldUses;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -107,7 +108,7 @@ public record MemcachedSpec(List<HostPort> addresses, String key, Duration fillT
 
   @Override
   public Set<String> keyColumns() {
-    return new KeyExpression(key).columns();
+    return FieldUses.keyColumns(new KeyExpression(key));
   }
 
   @Override

@@ -9,7 +9,7 @@ import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.byssus.engine.verify.TargetCopy;
 import io.byssus.expressions.JsonValues;
-import io.byssus.tables.RowKey;
+import io.byssus.keys.RowKey;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;

@@ -6,7 +6,7 @@ import io.byssus.engine.feed.RowChange;
 import io.byssus.engine.feed.Sweep;
 import io.byssus.engine.feed.TablePartition;
 import io.byssus.expressions.JsonValues;
-import io.byssus.tables.RowKey;
+import io.byssus.keys.RowKey;
 import io.byssus.tables.TableRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

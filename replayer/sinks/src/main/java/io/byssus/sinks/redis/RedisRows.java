@@ -8,13 +8,14 @@ import io.byssus.engine.feed.RowChanges;
 import io.byssus.engine.feed.SinkTarget;
 import io.byssus.engine.feed.Sweep;
 import io.byssus.engine.feed.TablePartition;
+import io.byssus.keys.KeyExpression;
+import io.byssus.keys.TableName;
 import io.byssus.sinks.SinkNames;
 import io.byssus.sinks.TableHistory;
 import io.byssus.sinks.redis.RedisKeys.RowSet;
 import io.byssus.sinks.redis.RedisTerms.Term;
 import io.byssus.sinks.redis.RedisWriter.TermEndedException;
-import io.byssus.tables.KeyExpression;
-import io.byssus.tables.TableName;
+import io.byssus.tables.types.FieldUses;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -80,7 +81,7 @@ final class RedisRows implements SinkTarget {
       Optional<Runnable> snapshots) {
     this.redis = redis;
     this.names = names;
-    this.columns = name.columns();
+    this.columns = FieldUses.keyColumns(name);
     this.ownership = ownership;
     this.role = role;
     this.history = history;

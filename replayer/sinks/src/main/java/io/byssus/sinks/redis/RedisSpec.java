@@ -12,6 +12,8 @@ import io.byssus.engine.OffsetBackup;
 import io.byssus.engine.feed.CacheInvalidation;
 import io.byssus.engine.feed.SinkTarget;
 import io.byssus.engine.verify.TargetCopy;
+import io.byssus.keys.KeyExpression;
+import io.byssus.keys.TableName;
 import io.byssus.proto.definitions.v1.Endpoint;
 import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.runtime.config.HostPort;
@@ -27,13 +29,12 @@ import io.byssus.sinks.TargetSpec;
 import io.byssus.sinks.TopicHistory;
 import io.byssus.sinks.TopicKeys;
 import io.byssus.tables.ChangeTopics;
-import io.byssus.tables.KeyExpression;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.SnapshotRequests;
 import io.byssus.tables.TableInput;
-import io.byssus.tables.TableName;
 import io.byssus.tables.origin.SecretFile;
 import io.byssus.tables.origin.Tls;
+import io.byssus.tables.types.FieldUses;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -191,7 +192,7 @@ public record RedisSpec(
 
   @Override
   public Set<String> keyColumns() {
-    return new KeyExpression(key).columns();
+    return FieldUses.keyColumns(new KeyExpression(key));
   }
 
   @Override

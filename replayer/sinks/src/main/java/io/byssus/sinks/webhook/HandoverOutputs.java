@@ -1,8 +1,6 @@
 package io.byssus.sinks.webhook;
 
 import io.byssus.definitions.family.ReplayerContext;
-import io.byssus.engine.tracking.SourceWait;
-import io.byssus.engine.tracking.TableTails;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.sinks.SinkSpec;
 import io.byssus.sinks.delivery.Alignment.Order;
@@ -11,6 +9,8 @@ import io.byssus.sinks.delivery.HandoverPlanner.Shape;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.cuts.CutInput;
+import io.byssus.tables.flow.SourceBarrier;
+import io.byssus.tables.flow.TableTails;
 import io.byssus.tables.origin.Origin;
 import java.time.Clock;
 import java.time.Duration;
@@ -84,10 +84,10 @@ final class HandoverOutputs implements HandoverPlanner.Outputs, AutoCloseable {
   public HandoverPlanner.Progress clock(int generation) {
     close();
     boolean isNew = generation == to.sink().number();
-    List<SourceWait> sources =
+    List<SourceBarrier> sources =
         (isNew ? to.sourcesNotIn(from) : from.sourcesNotIn(to))
             .entrySet().stream()
-                .map(source -> new SourceWait(source.getKey(), source.getValue(), topics, context))
+                .map(source -> new SourceBarrier(source.getKey(), source.getValue(), context))
                 .toList();
     if (!isNew && oldStartMs == 0) {
       oldStartMs = time.millis() + (inputsDiffer() ? INPUT_SKEW.toMillis() : 0);

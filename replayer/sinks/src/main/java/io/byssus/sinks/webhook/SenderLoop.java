@@ -1,8 +1,9 @@
 package io.byssus.sinks.webhook;
 
+import com.google.common.io.Closer;
 import com.google.protobuf.ByteString;
 import io.byssus.definitions.family.ReplayerContext;
-import io.byssus.engine.GroupMember;
+import io.byssus.engine.GroupLoop;
 import io.byssus.engine.OffsetBackup;
 import io.byssus.runtime.Await;
 import io.byssus.runtime.ServiceLoop;
@@ -19,7 +20,6 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.Consumer;
-import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -47,7 +47,7 @@ final class SenderLoop implements AutoCloseable {
   private final ReplayerContext context;
   private final DeliveryQueue queue;
   private final OffsetBackup backup;
-  private final GroupMember member;
+  private final GroupLoop member;
   private final TaskRunner tasks;
   private final ChangeLoop changes;
   private final ServiceLoop loop;
@@ -66,12 +66,12 @@ final class SenderLoop implements AutoCloseable {
     this.context = context;
     this.queue = new DeliveryQueue(plan.settings(), new Random());
     this.backup = backup;
-    this.member = new GroupMember(context.kafka(), plan.group(), plan.group(), RangeAssignor.class);
+    this.member = new GroupLoop(context.kafka(), plan.group(), plan.group(), RangeAssignor.class);
     this.tasks = new TaskRunner(plan, queue, meters, defers, this::progressed, context, clock);
     this.changes = new ChangeLoop(plan, queue, context.kafka(), tasks::startDueTasks);
     this.lease = context.kafka().failureTimeout().dividedBy(2);
     // The step ends by itself, so that it can commit what has been delivered.
-    this.loop = ServiceLoop.named(plan.group()).unblockWith(() -> {}).build(this::run);
+    this.loop = member.build(Session::new, loop -> loop.unblockWith(() -> {}));
   }
 
   SenderLoop start() {
@@ -113,25 +113,7 @@ final class SenderLoop implements AutoCloseable {
     }
   }
 
-  private void run() {
-    try (var writer = new CommitWriter(plan, backup, context.kafka());
-        Consumer<byte[], byte[]> consumer = member.open()) {
-      var rebalances = new Rebalances(consumer, writer);
-      consumer.subscribe(List.of(plan.replays()), rebalances);
-      try {
-        while (loop.isOpen()) {
-          step(consumer, writer);
-          loop.succeeded();
-        }
-        rebalances.onPartitionsRevoked(consumer.assignment());
-      } finally {
-        // After a failure, the uncommitted results are lost, so nothing more may be committed.
-        queue.closeAll();
-      }
-    }
-  }
-
-  private void step(Consumer<byte[], byte[]> consumer, CommitWriter writer) {
+  private void work(Consumer<byte[], byte[]> consumer, CommitWriter writer) {
     boolean leased = tasks.hasLease();
     readReplays(consumer);
     long now = System.nanoTime();
@@ -181,13 +163,36 @@ final class SenderLoop implements AutoCloseable {
   }
 
   /** Rebalances are eager, so each call concerns all partitions. */
-  private final class Rebalances implements ConsumerRebalanceListener {
+  private final class Session implements GroupLoop.Session {
     private final Consumer<byte[], byte[]> consumer;
-    private final CommitWriter writer;
+    private final CommitWriter writer = new CommitWriter(plan, backup, context.kafka());
 
-    Rebalances(Consumer<byte[], byte[]> consumer, CommitWriter writer) {
+    Session(Consumer<byte[], byte[]> consumer, Closer clients) {
       this.consumer = consumer;
-      this.writer = writer;
+      clients.register(writer::close);
+      clients.register(queue::closeAll);
+    }
+
+    @Override
+    public Set<String> topics() {
+      return Set.of(plan.replays());
+    }
+
+    @Override
+    public void step() {
+      try {
+        work(consumer, writer);
+      } catch (RuntimeException | Error e) {
+        // The uncommitted results are lost, so the closing consumer must commit nothing more.
+        queue.closeAll();
+        throw e;
+      }
+      loop.succeeded();
+    }
+
+    @Override
+    public void finish() {
+      onPartitionsRevoked(consumer.assignment());
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.byssus.sinks.webhook;
 
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.ReplayerContext;
-import io.byssus.engine.tracking.TableTails;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.sinks.SinkSpec;
@@ -14,6 +13,7 @@ import io.byssus.tables.flow.DueTimes;
 import io.byssus.tables.flow.FlowBarrier;
 import io.byssus.tables.flow.FlowContext;
 import io.byssus.tables.flow.TableFlow;
+import io.byssus.tables.flow.TableTails;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.byssus.engine.feed.RowChange;
+import io.byssus.keys.RowKey;
 import io.byssus.opensearch.EmbeddedOpenSearch;
 import io.byssus.sinks.NameTemplate;
-import io.byssus.tables.RowKey;
 import io.byssus.tables.TableRecord;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package io.byssus.tables.cuts;
 
 import com.google.common.collect.Maps;
+import io.byssus.keys.TableName;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.ColumnUse;
 import io.byssus.tables.Cut;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.TableKind.Trait;
-import io.byssus.tables.TableName;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

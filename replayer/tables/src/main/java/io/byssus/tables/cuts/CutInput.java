@@ -1,10 +1,10 @@
 package io.byssus.tables.cuts;
 
 import io.byssus.definitions.DefinitionName;
+import io.byssus.keys.TableName;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.ColumnUse;
 import io.byssus.tables.TableInput;
-import io.byssus.tables.TableName;
 import io.byssus.tables.origin.Table;
 import io.byssus.tables.plan.Weakness;
 import java.util.Comparator;

@@ -1,6 +1,7 @@
 package io.byssus.tables.cuts;
 
 import io.byssus.definitions.DefinitionName;
+import io.byssus.keys.TableName;
 import io.byssus.proto.definitions.v1.Guarantee;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
@@ -8,7 +9,6 @@ import io.byssus.tables.ColumnUse;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.TableKind.Trait;
-import io.byssus.tables.TableName;
 import io.byssus.tables.flow.FlowContext;
 import io.byssus.tables.plan.Atomicity;
 import io.byssus.tables.plan.GenerationPlan;

@@ -57,6 +57,16 @@ public final class FlowBarrier {
    * @param stages in the order of the flow
    */
   public FlowBarrier(FlowContext context, Clock time, List<Stage> stages) {
+    this(context, time, stages, Map.of());
+  }
+
+  /**
+   * Creates a barrier that awaits only a part of the first stage's input.
+   *
+   * @param ends the offsets before which that part lies
+   */
+  public FlowBarrier(
+      FlowContext context, Clock time, List<Stage> stages, Map<TopicPartition, Long> ends) {
     this.context = context;
     this.time = time;
     this.stages = List.copyOf(stages);
@@ -65,7 +75,12 @@ public final class FlowBarrier {
       Stage last = stages.get(end - 1);
       if (end == stages.size() || last.deferred() != Deferred.NONE) {
         var clock =
-            new TopicClock(context.topics(), context.kafka(), time, stages.subList(first, end));
+            new TopicClock(
+                context.topics(),
+                context.kafka(),
+                time,
+                stages.subList(first, end),
+                first == 0 ? ends : Map.of());
         sections.add(new Section(clock, last));
         first = end;
       }

@@ -2,9 +2,9 @@ package io.byssus.tables.flow;
 
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.WorkTopics;
+import io.byssus.keys.TableName;
 import io.byssus.tables.ColumnUse;
 import io.byssus.tables.TableInput;
-import io.byssus.tables.TableName;
 import io.byssus.tables.TopicClock.Stage;
 import java.util.Collection;
 import java.util.HashMap;

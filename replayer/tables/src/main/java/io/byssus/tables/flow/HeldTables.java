@@ -2,6 +2,7 @@ package io.byssus.tables.flow;
 
 import com.google.common.collect.Maps;
 import io.byssus.definitions.DefinitionName;
+import io.byssus.keys.TableName;
 import io.byssus.proto.internal.v1.FreshnessReport;
 import io.byssus.proto.internal.v1.HeldTable;
 import io.byssus.proto.kv.v1.ResultCondition.Code;
@@ -9,7 +10,6 @@ import io.byssus.runtime.FreshnessReports;
 import io.byssus.tables.ColumnUse;
 import io.byssus.tables.Probe;
 import io.byssus.tables.StaleColumns;
-import io.byssus.tables.TableName;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.byssus.tables.flow;
 
 import com.google.protobuf.ByteString;
-import io.byssus.tables.RowKey;
-import io.byssus.tables.TableName;
+import io.byssus.keys.RowKey;
+import io.byssus.keys.TableName;
 import java.io.IOException;
 import java.util.function.BiConsumer;
 

@@ -1,8 +1,8 @@
 package io.byssus.tables.flow;
 
 import com.google.protobuf.ByteString;
-import io.byssus.tables.RowKey;
-import io.byssus.tables.TableName;
+import io.byssus.keys.RowKey;
+import io.byssus.keys.TableName;
 import io.byssus.tables.origin.DatabaseException;
 import java.util.Collection;
 import java.util.List;

@@ -4,10 +4,10 @@ import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.Family;
 import io.byssus.definitions.family.MeasuredFlow;
 import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.keys.TableName;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableInput;
-import io.byssus.tables.TableName;
 import java.util.Optional;
 import java.util.function.Function;
 

@@ -3,6 +3,7 @@ package io.byssus.tables.namespace;
 import io.byssus.definitions.Endpoints;
 import io.byssus.definitions.Needs;
 import io.byssus.expressions.ValueShape.Scalar;
+import io.byssus.keys.KeyExpression;
 import io.byssus.model.NamespaceNames;
 import io.byssus.model.Permission;
 import io.byssus.proto.access.v1.Level;
@@ -25,10 +26,10 @@ public record NamespaceOrigin(String name) implements Origin {
   public static final String DATABASE = "namespace";
 
   /** The first key column. */
-  public static final String PARTITION_KEY = "_partition_key";
+  public static final String PARTITION_KEY = KeyExpression.PARTITION_KEY;
 
   /** The second key column. */
-  public static final String SORT_KEY = "_sort_key";
+  public static final String SORT_KEY = KeyExpression.SORT_KEY;
 
   /** The column with the record's version, as a decimal string. OpenSearch reserves _version. */
   public static final String VERSION = "_record_version";

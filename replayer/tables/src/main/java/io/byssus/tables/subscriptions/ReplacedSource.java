@@ -2,14 +2,10 @@ package io.byssus.tables.subscriptions;
 
 import io.byssus.clustermap.health.SkippedChanges;
 import io.byssus.runtime.kafka.KafkaClients;
-import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeTopics;
-import io.byssus.tables.ProbeSender;
+import io.byssus.tables.flow.SourceBarrier;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import org.apache.kafka.clients.producer.Producer;
 
 /**
  * Holds a subscriber in a generation of a change source until that has read the database's log to
@@ -19,13 +15,10 @@ final class ReplacedSource implements AutoCloseable {
   /** How long the generation may neither respond nor deliver a change. */
   static final Duration TIMEOUT = Duration.ofMinutes(3);
 
-  private static final Duration POLL = Duration.ofMillis(100);
-
   private final KafkaClients kafka;
   private final ChangeTopics names;
   private final Duration timeout;
-  private Producer<byte[], byte[]> producer;
-  private ProbeSender probes;
+  private SourceBarrier barrier;
   private long activeAt;
   private long lastCommitMs;
   private boolean over;
@@ -49,22 +42,12 @@ final class ReplacedSource implements AutoCloseable {
     if (over) {
       return true;
     }
-    if (probes == null) {
-      try (Topics topics = kafka.topics(names.cluster())) {
-        if (topics.describe(names.probes()).isEmpty()) {
-          // The generation is deleted, or runs on a release without probes.
-          stopped = topics.describe(names.requests()).isEmpty();
-          over = true;
-          return true;
-        }
-        producer = kafka.producer("byssus-subscriber", Map.of());
-        probes = new ProbeSender(List.of(names), kafka, topics, producer);
-      }
-      probes.start(names, Map.of(), true);
+    if (barrier == null) {
+      barrier = new SourceBarrier(kafka, names);
       activeAt = System.nanoTime();
     }
-    boolean complete = !probes.poll(POLL).isEmpty();
-    stopped = !complete && System.nanoTime() - activeAt > timeout.toNanos();
+    boolean complete = barrier.step();
+    stopped = !complete && (barrier.isAbsent() || System.nanoTime() - activeAt > timeout.toNanos());
     over = complete || stopped;
     return over;
   }
@@ -86,13 +69,9 @@ final class ReplacedSource implements AutoCloseable {
 
   @Override
   public void close() {
-    if (probes != null) {
-      probes.close();
-      probes = null;
-    }
-    if (producer != null) {
-      producer.close(Duration.ZERO);
-      producer = null;
+    if (barrier != null) {
+      barrier.close();
+      barrier = null;
     }
   }
 }

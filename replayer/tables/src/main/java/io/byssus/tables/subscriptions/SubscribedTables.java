@@ -1,8 +1,8 @@
 package io.byssus.tables.subscriptions;
 
+import io.byssus.keys.TableName;
 import io.byssus.proto.internal.v1.PartitionPosition;
 import io.byssus.tables.ChangeTopics;
-import io.byssus.tables.TableName;
 import io.byssus.tables.TablePatterns;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,8 @@
 package io.byssus.tables.subscriptions;
 
 import io.byssus.definitions.family.ServedGenerations;
+import io.byssus.keys.RowKey;
+import io.byssus.keys.TableName;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.changes.v1.Change;
@@ -10,8 +12,6 @@ import io.byssus.proto.changes.v1.SubscribeResponse;
 import io.byssus.proto.changes.v1.SubscriptionStart;
 import io.byssus.proto.internal.v1.PartitionPosition;
 import io.byssus.tables.LoggedRow;
-import io.byssus.tables.RowKey;
-import io.byssus.tables.TableName;
 import io.byssus.tables.TablePatterns;
 import io.byssus.tables.subscriptions.ChangeReader.ReadChange;
 import java.time.Clock;

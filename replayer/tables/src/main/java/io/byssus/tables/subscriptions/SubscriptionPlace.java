@@ -1,12 +1,12 @@
 package io.byssus.tables.subscriptions;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.byssus.keys.RowKey;
+import io.byssus.keys.TableName;
 import io.byssus.model.ByssusException;
 import io.byssus.proto.internal.v1.PartitionPosition;
 import io.byssus.proto.internal.v1.SubscriptionCursor;
 import io.byssus.proto.internal.v1.TablePosition;
-import io.byssus.tables.RowKey;
-import io.byssus.tables.TableName;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;

@@ -7,9 +7,9 @@ import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.yaml.DefinitionKinds;
 import io.byssus.expressions.JsonValues;
 import io.byssus.expressions.ValueType;
+import io.byssus.keys.RowKey;
 import io.byssus.model.ByssusException;
 import io.byssus.tables.ChangeSourceSpec;
-import io.byssus.tables.RowKey;
 import io.byssus.tables.SourceDatabases;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.flow.RowLookup;
@@ -175,14 +175,14 @@ public final class TrialRows implements AutoCloseable {
     List<String> texts = new ArrayList<>();
     for (String column : columns) {
       Object value = fields.get(column);
-      if (value instanceof String text && type.field(column).kind() == ValueType.Kind.BINARY) {
-        texts.add(HexFormat.of().formatHex(Base64.getDecoder().decode(text)));
-      } else if (value instanceof BigDecimal number) {
-        texts.add(number.toPlainString());
-      } else if (value instanceof String || value instanceof Number || value instanceof Boolean) {
-        texts.add(value.toString());
-      } else {
-        return Optional.empty();
+      switch (value) {
+        case String text when type.field(column).kind() == ValueType.Kind.BINARY ->
+            texts.add(HexFormat.of().formatHex(Base64.getDecoder().decode(text)));
+        case BigDecimal number -> texts.add(number.toPlainString());
+        case String _, Number _, Boolean _ -> texts.add(value.toString());
+        case null, default -> {
+          return Optional.empty();
+        }
       }
     }
     return Optional.of(texts);

@@ -7,6 +7,7 @@ import io.byssus.expressions.FieldPaths;
 import io.byssus.expressions.ValueType;
 import io.byssus.expressions.ValueType.ListOf;
 import io.byssus.expressions.ValueType.Row;
+import io.byssus.keys.KeyExpression;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -108,5 +109,10 @@ public final class FieldUses {
         lost.add(String.join(".", field));
       }
     }
+  }
+
+  /** The key columns that an expression names. */
+  public static Set<String> keyColumns(KeyExpression key) {
+    return new FieldPaths(key.syntax(), "key").fields();
   }
 }

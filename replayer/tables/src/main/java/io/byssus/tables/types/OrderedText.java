@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.byssus.expressions.TextOrder;
 import io.byssus.expressions.ValueType;
-import io.byssus.tables.RowKey;
+import io.byssus.keys.RowKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;

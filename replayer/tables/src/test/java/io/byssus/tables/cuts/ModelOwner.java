@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.keys.TableName;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.ColumnUse;
 import io.byssus.tables.TableInput;
-import io.byssus.tables.TableName;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

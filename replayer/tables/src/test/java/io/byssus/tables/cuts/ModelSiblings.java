@@ -2,10 +2,10 @@ package io.byssus.tables.cuts;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.keys.TableName;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.Cut;
 import io.byssus.tables.TableInput;
-import io.byssus.tables.TableName;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,10 +1,10 @@
 package io.byssus.tables.cuts;
 
+import io.byssus.keys.TableName;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.Cut;
 import io.byssus.tables.StaleColumns;
 import io.byssus.tables.TableInput;
-import io.byssus.tables.TableName;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,10 +1,10 @@
 package io.byssus.tables.cuts;
 
 import io.byssus.definitions.DefinitionName;
+import io.byssus.keys.TableName;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.ColumnUse;
 import io.byssus.tables.TableInput;
-import io.byssus.tables.TableName;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Set;

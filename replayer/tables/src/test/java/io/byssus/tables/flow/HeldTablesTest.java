@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.definitions.DefinitionName;
+import io.byssus.keys.TableName;
 import io.byssus.proto.internal.v1.FreshnessReport;
 import io.byssus.proto.internal.v1.HeldTable;
 import io.byssus.tables.ColumnUse;
-import io.byssus.tables.TableName;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

@@ -3,11 +3,11 @@ package io.byssus.tables.subscriptions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.keys.RowKey;
+import io.byssus.keys.TableName;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.internal.v1.PartitionPosition;
-import io.byssus.tables.RowKey;
-import io.byssus.tables.TableName;
 import io.byssus.testkit.Mutations;
 import io.byssus.testkit.RandomRuns;
 import io.byssus.testkit.Seed;

@@ -11,10 +11,12 @@ import io.byssus.expressions.JsonValues;
 import io.byssus.expressions.ValueType;
 import io.byssus.expressions.ValueType.ListOf;
 import io.byssus.expressions.ValueType.Row;
+import io.byssus.keys.KeyExpression;
 import io.byssus.model.ErrorValue;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -131,5 +133,11 @@ final class AbsentColumnsTest {
 
   private static Map<String, Object> parse(String json) {
     return JsonValues.readObject(json.replace('\'', '"').getBytes(UTF_8));
+  }
+
+  @Test
+  void theColumnsOfAKeyAreFoundBesideTheTableAndTheDatabase() {
+    var name = new KeyExpression("database + table + ':' + key.id + key['line']");
+    assertEquals(Set.of("id", "line"), FieldUses.keyColumns(name));
   }
 }

@@ -3,7 +3,7 @@ package io.byssus.tables.types;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.NullValue;
-import io.byssus.tables.RowKey;
+import io.byssus.keys.RowKey;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.byssus.expressions.JsonValues;
 import io.byssus.expressions.ValueType;
-import io.byssus.tables.RowKey;
+import io.byssus.keys.RowKey;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

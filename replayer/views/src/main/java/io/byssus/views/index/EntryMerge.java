@@ -2,12 +2,12 @@ package io.byssus.views.index;
 
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
+import io.byssus.keys.RowKey;
 import io.byssus.model.GrpcErrors;
 import io.byssus.proto.kv.v1.ScanRecord;
 import io.byssus.proto.kv.v1.ScanRequest;
 import io.byssus.proto.kv.v1.ScanResponse;
 import io.byssus.proto.kv.v1.ScanResult;
-import io.byssus.tables.RowKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;

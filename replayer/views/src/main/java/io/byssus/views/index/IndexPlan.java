@@ -2,7 +2,7 @@ package io.byssus.views.index;
 
 import com.google.protobuf.ByteString;
 import io.byssus.expressions.JsonValues;
-import io.byssus.tables.RowKey;
+import io.byssus.keys.RowKey;
 import io.byssus.tables.types.TableType;
 import io.byssus.tables.types.Values;
 import io.byssus.views.pipeline.Reference;

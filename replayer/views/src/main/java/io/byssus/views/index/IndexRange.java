@@ -2,11 +2,11 @@ package io.byssus.views.index;
 
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
+import io.byssus.keys.RowKey;
 import io.byssus.model.ByssusException;
 import io.byssus.proto.kv.v1.ScanRequest;
 import io.byssus.proto.kv.v1.SortKeyRange;
 import io.byssus.proto.views.v1.QueryRequest;
-import io.byssus.tables.RowKey;
 import io.byssus.views.spec.ViewIndex;
 import io.byssus.views.spec.ViewIndex.Order;
 import java.util.Comparator;

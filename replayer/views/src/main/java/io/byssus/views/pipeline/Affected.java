@@ -1,6 +1,6 @@
 package io.byssus.views.pipeline;
 
-import io.byssus.tables.RowKey;
+import io.byssus.keys.RowKey;
 import java.util.List;
 import java.util.Set;
 

@@ -2,7 +2,7 @@ package io.byssus.views.pipeline;
 
 import com.google.protobuf.ByteString;
 import io.byssus.expressions.JsonValues;
-import io.byssus.tables.RowKey;
+import io.byssus.keys.RowKey;
 import io.byssus.views.spec.ViewJoin;
 import java.util.Collection;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package io.byssus.views.pipeline;
 
+import io.byssus.keys.RowKey;
 import io.byssus.model.XxHash64;
-import io.byssus.tables.RowKey;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -2,8 +2,8 @@ package io.byssus.views.pipeline;
 
 import com.google.protobuf.ByteString;
 import io.byssus.engine.feed.LongKeys;
+import io.byssus.keys.RowKey;
 import io.byssus.model.ErrorValue;
-import io.byssus.tables.RowKey;
 import io.byssus.views.pipeline.DocumentBuilder.RowLoader;
 import io.byssus.views.pipeline.RowFilter.Verdict;
 import io.byssus.views.pipeline.RowStore.Referring;

@@ -1,7 +1,7 @@
 package io.byssus.views.pipeline;
 
 import com.google.protobuf.ByteString;
-import io.byssus.tables.RowKey;
+import io.byssus.keys.RowKey;
 import io.byssus.views.pipeline.RowStore.Referring;
 import io.byssus.views.pipeline.RowStore.RowWrite;
 import java.util.ArrayList;

@@ -2,9 +2,9 @@ package io.byssus.views.pipeline;
 
 import io.byssus.expressions.QuotedNumber;
 import io.byssus.expressions.ValueType;
+import io.byssus.keys.RowKey;
 import io.byssus.model.ErrorValue;
 import io.byssus.model.Limits;
-import io.byssus.tables.RowKey;
 import io.byssus.tables.types.OrderedText;
 import io.byssus.tables.types.ReleasedValues;
 import io.byssus.tables.types.TableType;

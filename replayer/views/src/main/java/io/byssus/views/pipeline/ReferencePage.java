@@ -1,6 +1,6 @@
 package io.byssus.views.pipeline;
 
-import io.byssus.tables.RowKey;
+import io.byssus.keys.RowKey;
 
 /**
  * Documents that are still to be found: those above the rows that refer to one, after some of them.

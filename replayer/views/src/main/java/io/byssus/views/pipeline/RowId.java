@@ -1,7 +1,7 @@
 package io.byssus.views.pipeline;
 
+import io.byssus.keys.RowKey;
 import io.byssus.model.Limits;
-import io.byssus.tables.RowKey;
 import io.byssus.tables.types.OrderedText;
 import java.nio.charset.StandardCharsets;
 

@@ -1,7 +1,7 @@
 package io.byssus.views.pipeline;
 
+import io.byssus.keys.RowKey;
 import io.byssus.model.ErrorValue;
-import io.byssus.tables.RowKey;
 import io.byssus.views.pipeline.RowStore.Referring;
 import java.time.Duration;
 import java.time.Instant;

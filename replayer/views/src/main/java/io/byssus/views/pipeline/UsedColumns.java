@@ -1,8 +1,8 @@
 package io.byssus.views.pipeline;
 
 import io.byssus.expressions.FieldPaths;
+import io.byssus.keys.TableName;
 import io.byssus.tables.ColumnUse;
-import io.byssus.tables.TableName;
 import io.byssus.tables.types.FieldUses;
 import io.byssus.tables.types.FieldUses.Use;
 import io.byssus.views.spec.RowExpression;

@@ -2,9 +2,9 @@ package io.byssus.views.plan;
 
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.keys.TableName;
 import io.byssus.tables.ColumnUse;
 import io.byssus.tables.TableInput;
-import io.byssus.tables.TableName;
 import io.byssus.tables.cuts.CutInput;
 import io.byssus.tables.cuts.CutInputs;
 import io.byssus.tables.flow.FlowContext;

@@ -3,7 +3,7 @@ package io.byssus.views.rows;
 import io.byssus.client.Namespace;
 import io.byssus.client.ScanAll;
 import io.byssus.client.StoredRecord;
-import io.byssus.tables.RowKey;
+import io.byssus.keys.RowKey;
 import io.byssus.views.pipeline.RowId;
 import io.byssus.views.pipeline.ViewPlan;
 import java.util.LinkedHashSet;

@@ -6,7 +6,7 @@ import static io.byssus.tables.namespace.NamespaceOrigin.SORT_KEY;
 import com.google.protobuf.ByteString;
 import io.byssus.expressions.JsonValues;
 import io.byssus.expressions.ValueShape.Scalar;
-import io.byssus.tables.RowKey;
+import io.byssus.keys.RowKey;
 import io.byssus.tables.origin.Collation;
 import io.byssus.tables.origin.Column;
 import io.byssus.tables.origin.ColumnType;

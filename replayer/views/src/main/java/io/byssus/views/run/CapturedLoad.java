@@ -1,10 +1,10 @@
 package io.byssus.views.run;
 
 import io.byssus.engine.feed.SinkFeed;
+import io.byssus.keys.TableName;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ColumnUse;
 import io.byssus.tables.Probe;
-import io.byssus.tables.TableName;
 import io.byssus.views.spec.ViewSource;
 import java.time.Duration;
 import java.util.Comparator;

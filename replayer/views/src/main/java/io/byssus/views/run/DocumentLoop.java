@@ -1,18 +1,18 @@
 package io.byssus.views.run;
 
+import com.google.common.io.Closer;
 import io.byssus.client.ByssusClientException;
-import io.byssus.engine.GroupMember;
+import io.byssus.engine.GroupLoop;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.views.pipeline.DocumentBuilder;
 import io.byssus.views.spec.ViewNames;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.Consumer;
-import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.RangeAssignor;
 import org.apache.kafka.common.TopicPartition;
 
@@ -32,7 +32,6 @@ final class DocumentLoop implements ViewWorker {
   private final Supplier<DocumentWriter> writers;
   private final DocumentBuilder builder;
   private final RoundPace pace = new RoundPace();
-  private final GroupMember member;
   private final ServiceLoop loop;
   private volatile boolean leads;
 
@@ -50,12 +49,8 @@ final class DocumentLoop implements ViewWorker {
     // consumer sends no heartbeats during a join: one that computed meanwhile could be evicted, and
     // its return would do the same to the others. Members are sorted by their names, so each
     // replayer's first worker gets a partition before any second one.
-    this.member = new GroupMember(kafka, names.workers(), name, RangeAssignor.class);
     this.loop =
-        ServiceLoop.named(name)
-            .backoff(Duration.ofMillis(100), Duration.ofSeconds(10))
-            .unblockWith(member::wakeup)
-            .build(this::consume);
+        new GroupLoop(kafka, names.workers(), name, RangeAssignor.class).build(Session::new);
   }
 
   @Override
@@ -78,20 +73,7 @@ final class DocumentLoop implements ViewWorker {
     loop.close();
   }
 
-  private void consume() {
-    try (Consumer<byte[], byte[]> consumer = member.open();
-        DocumentWriter writer = writers.get()) {
-      writer.connect();
-      consumer.subscribe(List.of(names.notifications()), new Rebalances(consumer, writer));
-      while (loop.isOpen()) {
-        step(consumer, writer);
-      }
-    } finally {
-      leads = false;
-    }
-  }
-
-  private void step(Consumer<byte[], byte[]> from, DocumentWriter to) {
+  private void work(Consumer<byte[], byte[]> from, DocumentWriter to) {
     if (to.size() == 0) {
       readAll(from, to);
     } else {
@@ -137,13 +119,25 @@ final class DocumentLoop implements ViewWorker {
         > LITTLE;
   }
 
-  private final class Rebalances implements ConsumerRebalanceListener {
+  private final class Session implements GroupLoop.Session {
     private final Consumer<byte[], byte[]> consumer;
-    private final DocumentWriter writer;
+    private final DocumentWriter writer = writers.get();
 
-    Rebalances(Consumer<byte[], byte[]> consumer, DocumentWriter writer) {
-      this.writer = writer;
+    Session(Consumer<byte[], byte[]> consumer, Closer clients) {
       this.consumer = consumer;
+      clients.register(writer::close);
+      clients.register(() -> leads = false);
+      writer.connect();
+    }
+
+    @Override
+    public Set<String> topics() {
+      return Set.of(names.notifications());
+    }
+
+    @Override
+    public void step() {
+      work(consumer, writer);
     }
 
     @Override

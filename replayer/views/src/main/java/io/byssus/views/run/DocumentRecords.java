@@ -1,8 +1,8 @@
 package io.byssus.views.run;
 
 import io.byssus.expressions.JsonValues;
+import io.byssus.keys.RowKey;
 import io.byssus.model.Limits;
-import io.byssus.tables.RowKey;
 import io.byssus.tables.TableRecord;
 import io.byssus.tables.TableRecordReader;
 import java.io.ByteArrayOutputStream;

@@ -2,10 +2,10 @@ package io.byssus.views.run;
 
 import io.byssus.engine.OffsetBackup;
 import io.byssus.engine.streams.StreamsSettings;
+import io.byssus.keys.RowKey;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.TransactionalProducer;
 import io.byssus.tables.ComputedTime;
-import io.byssus.tables.RowKey;
 import io.byssus.views.pipeline.EmittedDocuments;
 import io.byssus.views.rows.FilterFailureStore;
 import io.byssus.views.spec.ViewNames;

@@ -1,7 +1,7 @@
 package io.byssus.views.run;
 
 import com.google.common.base.Throwables;
-import io.byssus.tables.RowKey;
+import io.byssus.keys.RowKey;
 import io.byssus.views.pipeline.DocumentBuilder;
 import java.util.ArrayList;
 import java.util.HashMap;

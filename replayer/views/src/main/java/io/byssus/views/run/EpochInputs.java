@@ -2,7 +2,7 @@ package io.byssus.views.run;
 
 import com.google.common.collect.Maps;
 import io.byssus.engine.feed.SinkFeed;
-import io.byssus.tables.TableName;
+import io.byssus.keys.TableName;
 import io.byssus.tables.cuts.CutInput;
 import io.byssus.tables.cuts.CutPositions;
 import io.byssus.tables.cuts.CutQueue;

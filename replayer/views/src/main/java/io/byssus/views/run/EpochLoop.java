@@ -1,9 +1,10 @@
 package io.byssus.views.run;
 
+import com.google.common.io.Closer;
 import io.byssus.client.ByssusClientException;
 import io.byssus.definitions.family.NextWork;
 import io.byssus.definitions.family.WorkTopics;
-import io.byssus.engine.GroupMember;
+import io.byssus.engine.GroupLoop;
 import io.byssus.engine.feed.SinkFeed;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.kafka.KafkaClients;
@@ -13,9 +14,9 @@ import io.byssus.views.pipeline.CachingRowStore;
 import io.byssus.views.pipeline.DocumentBuilder;
 import io.byssus.views.spec.ViewNames;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +26,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.Consumer;
-import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.Producer;
@@ -63,7 +63,6 @@ final class EpochLoop implements ViewWorker {
   private final Optional<MarkWriter> marks;
   private final List<TopicPartition> inputMarks;
   private final Parts parts;
-  private final GroupMember member;
   private final ServiceLoop loop;
   private volatile boolean leads;
   private volatile List<String> heldBy = List.of();
@@ -92,15 +91,11 @@ final class EpochLoop implements ViewWorker {
     this.marks = marks;
     inputMarks = inputs.queue().marks();
     this.parts = parts;
-    member =
-        new GroupMember(kafka, names.workers(), names.workers(), OwnerAssignor.class)
-            .with("fetch.max.wait.ms", FETCH_WAIT_MILLIS)
-            .with("max.poll.records", POLL_RECORDS);
     loop =
-        ServiceLoop.named(names.workers())
-            .backoff(Duration.ofMillis(100), Duration.ofSeconds(10))
-            .unblockWith(member::wakeup)
-            .build(this::run);
+        new GroupLoop(kafka, names.workers(), names.workers(), OwnerAssignor.class)
+            .with("fetch.max.wait.ms", FETCH_WAIT_MILLIS)
+            .with("max.poll.records", POLL_RECORDS)
+            .build(Session::new);
   }
 
   @Override
@@ -143,26 +138,8 @@ final class EpochLoop implements ViewWorker {
     loop.close();
   }
 
-  private void run() throws InterruptedException, ExecutionException {
-    try (Producer<byte[], byte[]> producer =
-            kafka.producer(names.workers(), SinkFeed.KAFKA_TIMEOUT, Map.of());
-        Consumer<byte[], byte[]> consumer = member.open();
-        DocumentWriter documents = parts.writers.get()) {
-      documents.connect();
-      inputs.feeds().forEach(feed -> feed.attach(consumer, producer::send));
-      var session = new Session(consumer, producer, documents);
-      while (loop.isOpen()) {
-        session.step();
-      }
-    } finally {
-      leads = false;
-      parts.cache.disable();
-      heldBy = List.of();
-    }
-  }
-
   /** The state of one consumer. Each rebalance revokes all partitions, and so ends the epoch. */
-  private final class Session implements ConsumerRebalanceListener {
+  private final class Session implements GroupLoop.Session {
     private final Consumer<byte[], byte[]> consumer;
     private final Producer<byte[], byte[]> producer;
     private final DocumentWriter documents;
@@ -175,21 +152,29 @@ final class EpochLoop implements ViewWorker {
     /** Whether the epoch has computed documents. */
     private boolean computed;
 
-    Session(
-        Consumer<byte[], byte[]> consumer,
-        Producer<byte[], byte[]> producer,
-        DocumentWriter documents) {
+    /** Empty until all exist, so that all members subscribe to the same ones. */
+    private Set<String> topics = Set.of();
+
+    Session(Consumer<byte[], byte[]> consumer, Closer clients) {
       this.consumer = consumer;
-      this.producer = producer;
-      this.documents = documents;
+      producer =
+          clients.register(kafka.producer(names.workers(), SinkFeed.KAFKA_TIMEOUT, Map.of()));
+      documents = parts.writers.get();
+      clients.register(documents::close);
+      clients.register(this::ended);
+      documents.connect();
+      inputs.feeds().forEach(feed -> feed.attach(consumer, producer::send));
       epoch = new EpochDocuments(consumer, documents, parts);
     }
 
-    void step() throws InterruptedException, ExecutionException {
-      if (consumer.subscription().isEmpty() && !subscribe()) {
-        loop.pause(IDLE_POLL);
-        return;
-      }
+    private void ended() {
+      leads = false;
+      parts.cache.disable();
+      heldBy = List.of();
+    }
+
+    @Override
+    public void step() throws InterruptedException, ExecutionException {
       poll(pollTimeout());
       try {
         if (leads) {
@@ -222,19 +207,22 @@ final class EpochLoop implements ViewWorker {
       }
     }
 
-    /** Joins the group once all topics exist, so that all members subscribe to the same ones. */
-    private boolean subscribe() {
-      Set<String> existing = consumer.listTopics(SinkFeed.KAFKA_TIMEOUT).keySet();
-      inputs.requestTopics(producer, existing);
-      List<String> topics = new ArrayList<>(inputs.topics().toList());
-      topics.add(names.notifications());
-      marks.ifPresent(writer -> topics.add(writer.topic()));
-      if (!existing.containsAll(topics)) {
-        heldBy = inputs.missing(existing);
-        return false;
+    @Override
+    public Set<String> topics() {
+      if (topics.isEmpty()) {
+        Set<String> existing = consumer.listTopics(SinkFeed.KAFKA_TIMEOUT).keySet();
+        inputs.requestTopics(producer, existing);
+        Set<String> wanted = new HashSet<>(inputs.topics().toList());
+        wanted.add(names.notifications());
+        marks.ifPresent(writer -> wanted.add(writer.topic()));
+        if (existing.containsAll(wanted)) {
+          topics = wanted;
+        } else {
+          heldBy = inputs.missing(existing);
+          loop.pause(IDLE_POLL);
+        }
       }
-      consumer.subscribe(topics, this);
-      return true;
+      return topics;
     }
 
     private Duration pollTimeout() {

@@ -1,10 +1,10 @@
 package io.byssus.views.run;
 
 import io.byssus.expressions.JsonValues;
+import io.byssus.keys.RowKey;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.DocumentNotifications;
-import io.byssus.tables.RowKey;
 import io.byssus.views.pipeline.Affected;
 import io.byssus.views.pipeline.Notifications;
 import io.byssus.views.pipeline.ReferencePage;

@@ -1,6 +1,6 @@
 package io.byssus.views.run;
 
-import io.byssus.tables.RowKey;
+import io.byssus.keys.RowKey;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package io.byssus.views.run;
 
 import io.byssus.engine.feed.Sweep;
-import io.byssus.tables.RowKey;
+import io.byssus.keys.RowKey;
 import io.byssus.views.rows.KeyScan;
 import io.byssus.views.rows.RowTarget;
 import java.util.ArrayList;

@@ -4,6 +4,7 @@ import io.byssus.clustermap.ControlPlaneClient;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.DispatcherContext;
 import io.byssus.definitions.family.StoredGenerations;
+import io.byssus.keys.TableName;
 import io.byssus.model.ByssusException;
 import io.byssus.proto.definitions.v1.Freshness;
 import io.byssus.proto.definitions.v1.Generation;
@@ -18,9 +19,9 @@ import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.TableKind.Trait;
-import io.byssus.tables.TableName;
 import io.byssus.tables.TopicClock;
 import io.byssus.tables.TopicClock.Stage;
+import io.byssus.tables.flow.FlowBarrier;
 import io.byssus.tables.flow.FlowContext;
 import io.byssus.tables.flow.StopCheck;
 import io.byssus.views.pipeline.ViewFlow;
@@ -90,7 +91,7 @@ public final class ViewProgress {
           offsets.merge(place(source, change), change.getOffset() + 1, Math::max);
         }
       }
-      if (!offsets.isEmpty() && !await(clock(source, offsets), waits)) {
+      if (!offsets.isEmpty() && !await(barrier(source, offsets)::step, waits)) {
         return false;
       }
     }
@@ -144,7 +145,7 @@ public final class ViewProgress {
     long ageMs = Math.max(0, Clock.systemUTC().millis() - commits.getAsOfMs());
     // A stale view is unlikely to catch up, and would use the caller's whole deadline.
     boolean stale = !commits.getHeldBy().isEmpty() && ageMs > STALE_MILLIS;
-    if (await(time, () -> !stale && waits.getAsBoolean())) {
+    if (await(time::step, () -> !stale && waits.getAsBoolean())) {
       freshness.setAsOfMs(time.earliest());
     }
     if (commits.getAsOfMs() > 0) {
@@ -214,17 +215,16 @@ public final class ViewProgress {
     return sources;
   }
 
-  private boolean await(TopicClock time, BooleanSupplier waits) throws InterruptedException {
-    Await.until(Await.FOREVER, POLL_INTERVAL, () -> time.step() || !waits.getAsBoolean());
-    return time.begun();
+  /** Returns whether a step has succeeded. */
+  private static boolean await(BooleanSupplier step, BooleanSupplier waits)
+      throws InterruptedException {
+    return Await.value(
+        Await.FOREVER, POLL_INTERVAL, step::getAsBoolean, done -> done || !waits.getAsBoolean());
   }
 
-  private TopicClock clock(ViewSource source, Map<TopicPartition, Long> first) {
-    return new TopicClock(topics, kafka, Clock.systemUTC(), stages(List.of(source)), first);
-  }
-
-  private List<Stage> stages(List<ViewSource> first) {
-    return ViewStages.of(spec, first, sources, this::partitions);
+  private FlowBarrier barrier(ViewSource source, Map<TopicPartition, Long> ends) {
+    List<Stage> stages = ViewStages.of(spec, List.of(source), sources, this::partitions);
+    return new FlowBarrier(flows, Clock.systemUTC(), stages, ends);
   }
 
   private List<TopicPartition> partitions(String topic) {

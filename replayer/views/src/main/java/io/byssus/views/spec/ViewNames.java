@@ -1,8 +1,8 @@
 package io.byssus.views.spec;
 
+import io.byssus.keys.TableName;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.DocumentNotifications;
-import io.byssus.tables.TableName;
 
 /**
  * What everything is called that belongs to one generation of a view.

@@ -2,10 +2,10 @@ package io.byssus.views.spec;
 
 import io.byssus.definitions.DefinitionName;
 import io.byssus.engine.tracking.ExpiringCopy;
+import io.byssus.keys.TableName;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.DerivedTable;
 import io.byssus.tables.TableInput;
-import io.byssus.tables.TableName;
 import io.byssus.tables.TopicClock.Stage;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

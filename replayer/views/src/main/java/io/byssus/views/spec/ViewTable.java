@@ -1,11 +1,11 @@
 package io.byssus.views.spec;
 
 import io.byssus.definitions.DefinitionName;
+import io.byssus.keys.TableName;
 import io.byssus.runtime.config.Section;
 import io.byssus.runtime.config.Setting;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.TableInput;
-import io.byssus.tables.TableName;
 import java.util.Optional;
 import java.util.regex.Pattern;
 

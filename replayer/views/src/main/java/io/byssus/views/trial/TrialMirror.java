@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
 import io.byssus.engine.feed.RowChange;
 import io.byssus.engine.feed.TablePartition;
 import io.byssus.expressions.ValueType;
-import io.byssus.tables.RowKey;
+import io.byssus.keys.RowKey;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.TableRecord;
 import io.byssus.tables.flow.RowQuery;

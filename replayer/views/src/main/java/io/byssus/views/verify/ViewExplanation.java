@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.byssus.definitions.family.OperationTask;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
-import io.byssus.tables.RowKey;
+import io.byssus.keys.RowKey;
 import io.byssus.views.pipeline.DocumentBuilder;
 import io.byssus.views.pipeline.RowId;
 import io.byssus.views.pipeline.RowStore;

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.byssus.keys.RowKey;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.Limits;
@@ -19,7 +20,6 @@ import io.byssus.proto.kv.v1.MultiScanResponse;
 import io.byssus.proto.views.v1.FindRequest;
 import io.byssus.proto.views.v1.FindResponse;
 import io.byssus.proto.views.v1.QueryRequest;
-import io.byssus.tables.RowKey;
 import io.byssus.tables.TableRecord.TooLarge;
 import io.byssus.views.pipeline.RowIndexer;
 import io.byssus.views.pipeline.RowIndexer.Changes;

@@ -2,6 +2,7 @@ package io.byssus.views.index;
 
 import com.google.protobuf.ByteString;
 import io.byssus.expressions.JsonValues;
+import io.byssus.keys.RowKey;
 import io.byssus.model.ByssusException;
 import io.byssus.proto.kv.v1.Key;
 import io.byssus.proto.kv.v1.MultiGetRequest;
@@ -10,7 +11,6 @@ import io.byssus.proto.kv.v1.MultiScanRequest;
 import io.byssus.proto.kv.v1.MultiScanResponse;
 import io.byssus.proto.views.v1.FindResponse;
 import io.byssus.proto.views.v1.QueryRequest;
-import io.byssus.tables.RowKey;
 import io.byssus.testkit.Seed;
 import io.byssus.views.pipeline.RowId;
 import io.byssus.views.pipeline.RowIndexer;

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.keys.RowKey;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.Limits;
@@ -22,7 +23,6 @@ import io.byssus.proto.kv.v1.ResultCondition.Code;
 import io.byssus.proto.views.v1.QueryRequest;
 import io.byssus.runtime.config.ConfigException;
 import io.byssus.tables.LargeValues;
-import io.byssus.tables.RowKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

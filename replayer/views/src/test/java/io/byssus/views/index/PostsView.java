@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.protobuf.ByteString;
 import io.byssus.expressions.JsonValues;
 import io.byssus.expressions.ValueType;
-import io.byssus.tables.RowKey;
+import io.byssus.keys.RowKey;
 import io.byssus.tables.types.TableType;
 import io.byssus.views.pipeline.DocumentBuilder;
 import io.byssus.views.pipeline.DocumentTemplate;

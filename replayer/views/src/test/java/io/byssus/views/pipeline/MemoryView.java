@@ -3,7 +3,7 @@ package io.byssus.views.pipeline;
 import com.google.protobuf.ByteString;
 import io.byssus.definitions.yaml.Definitions;
 import io.byssus.expressions.JsonValues;
-import io.byssus.tables.RowKey;
+import io.byssus.keys.RowKey;
 import io.byssus.testkit.Seed;
 import io.byssus.views.pipeline.RowIndexer.Changes;
 import io.byssus.views.pipeline.RowStore.Referring;

@@ -1,6 +1,6 @@
 package io.byssus.views.pipeline;
 
-import io.byssus.tables.RowKey;
+import io.byssus.keys.RowKey;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,7 +1,7 @@
 package io.byssus.views.pipeline;
 
 import com.google.protobuf.ByteString;
-import io.byssus.tables.RowKey;
+import io.byssus.keys.RowKey;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;

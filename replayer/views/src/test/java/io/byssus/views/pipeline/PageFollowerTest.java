@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.byssus.tables.RowKey;
+import io.byssus.keys.RowKey;
 import io.byssus.testkit.RandomRuns;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.byssus.tables.RowKey;
+import io.byssus.keys.RowKey;
 import io.byssus.testkit.RandomRuns;
 import io.byssus.views.pipeline.CachingRowStore;
 import io.byssus.views.pipeline.Link;

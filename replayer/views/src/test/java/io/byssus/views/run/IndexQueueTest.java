@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.byssus.tables.RowKey;
+import io.byssus.keys.RowKey;
 import io.byssus.views.pipeline.RowId;
 import io.byssus.views.pipeline.RowIndexer.Changes;
 import io.byssus.views.pipeline.RowState;

@@ -3,7 +3,7 @@ package io.byssus.views.run;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.byssus.tables.RowKey;
+import io.byssus.keys.RowKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.byssus.clustermap.Threads;
 import io.byssus.engine.feed.Sweep;
+import io.byssus.keys.RowKey;
 import io.byssus.runtime.Await;
-import io.byssus.tables.RowKey;
 import io.byssus.views.pipeline.RowId;
 import io.byssus.views.rows.KeyScan;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.byssus.engine.feed.RowChange;
 import io.byssus.engine.feed.Sweep;
 import io.byssus.expressions.JsonValues;
-import io.byssus.tables.RowKey;
+import io.byssus.keys.RowKey;
 import io.byssus.tables.TableRecord;
 import io.byssus.views.run.RandomSchema.Table;
 import java.sql.SQLException;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.byssus.tables.RowKey;
+import io.byssus.keys.RowKey;
 import io.byssus.tables.mysql.DatabaseConnection.Engine;
 import io.byssus.testkit.RandomRuns;
 import io.byssus.testkit.Seed;

@@ -1,4 +1,4 @@
-package io.byssus.engine.tracking;
+package io.byssus.tables.flow;
 
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;

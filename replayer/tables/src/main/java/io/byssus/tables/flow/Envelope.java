@@ -1,4 +1,4 @@
-package io.byssus.engine.tracking;
+package io.byssus.tables.flow;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;

@@ -1,18 +1,12 @@
-package io.byssus.tables;
+package io.byssus.keys;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class KeyExpressionTest {
-  @Test
-  void itsColumnsAreFoundBesideTheTableAndTheDatabase() {
-    var name = new KeyExpression("database + table + ':' + key.id + key['line']");
-    assertEquals(Set.of("id", "line"), name.columns());
-  }
 
   @Test
   void thePartitionKeyIsUnescapedAsInViewsAndSignals() {

@@ -1,8 +1,10 @@
-package io.byssus.engine.tracking;
+package io.byssus.tables.flow;
 
 import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.client.definitions.PartDescription;
 import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.keys.TableName;
+import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
@@ -14,7 +16,6 @@ import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.SnapshotRequests;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableInput;
-import io.byssus.tables.TableName;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.Consumer;
@@ -32,18 +34,19 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InterruptException;
 
 /**
- * Waits until a generation of a change source has captured all commits before the first {@link
+ * Passes once a generation of a change source has captured all commits before the first {@link
  * #step}. Its topics cannot show that, because a stopped source has no lag. For one thread.
  */
-public final class SourceWait implements AutoCloseable {
+public final class SourceBarrier implements AutoCloseable {
   private static final Duration POLL = Duration.ofMillis(50);
   private static final String CLIENT_ID = "byssus-source-wait";
 
-  private final TableGeneration source;
-  private final Set<TableName> tables;
+  private final KafkaClients kafka;
   private final ChangeTopics names;
+  private final Set<TableName> tables;
+  private final boolean hasCommits;
+  private final Supplier<Optional<GenerationDescription>> description;
   private final Topics topics;
-  private final ReplayerContext context;
   private final String watermark = UUID.randomUUID().toString();
   private final Set<TopicPartition> unmarked = new HashSet<>();
   private Producer<byte[], byte[]> producer;
@@ -53,24 +56,43 @@ public final class SourceWait implements AutoCloseable {
   private long captured;
 
   /**
-   * Does not connect yet.
+   * Creates a barrier that also reports the source's progress. Does not connect yet.
    *
    * @param tables also waits for the snapshots that these tables need
    */
-  public SourceWait(
-      TableGeneration source, Set<TableName> tables, Topics topics, ReplayerContext context) {
-    this.source = source;
+  public SourceBarrier(TableGeneration source, Set<TableName> tables, ReplayerContext context) {
+    this(
+        context.kafka(),
+        TableInput.topics(context.clusterName(), source.definition(), source.number()),
+        tables,
+        ((ChangeSourceSpec) source.spec()).origin().hasCommits(),
+        () -> describe(source, context));
+  }
+
+  /** Creates a barrier that awaits no snapshot. */
+  public SourceBarrier(KafkaClients kafka, ChangeTopics names) {
+    this(kafka, names, Set.of(), true, Optional::empty);
+  }
+
+  private SourceBarrier(
+      KafkaClients kafka,
+      ChangeTopics names,
+      Set<TableName> tables,
+      boolean hasCommits,
+      Supplier<Optional<GenerationDescription>> description) {
+    this.kafka = kafka;
+    this.names = names;
     this.tables = Set.copyOf(tables);
-    this.names = TableInput.topics(context.clusterName(), source.definition(), source.number());
-    this.topics = topics;
-    this.context = context;
+    this.hasCommits = hasCommits;
+    this.description = description;
+    this.topics = kafka.topics(names.cluster());
   }
 
   /** Returns whether the wait is over. Blocks only briefly. */
   public boolean step() {
     if (!responded && probe()) {
       responded = true;
-      if (!((ChangeSourceSpec) source.spec()).origin().hasCommits()) {
+      if (!hasCommits) {
         requestWatermarks();
       }
     }
@@ -90,8 +112,8 @@ public final class SourceWait implements AutoCloseable {
       if (topics.describe(names.probes()).isEmpty()) {
         return false;
       }
-      producer = context.kafka().producer(CLIENT_ID, Map.of());
-      probes = new ProbeSender(List.of(names), context.kafka(), topics, producer);
+      producer = kafka.producer(CLIENT_ID, Map.of());
+      probes = new ProbeSender(List.of(names), kafka, topics, producer);
       probes.start(
           names,
           tables.stream().collect(Collectors.toMap(t -> t, t -> ColumnUse.WHOLE_ROWS)),
@@ -102,7 +124,7 @@ public final class SourceWait implements AutoCloseable {
     }
     if (isHeldBy(Probe.BEHIND)) {
       captured =
-          description().stream()
+          description.get().stream()
               .flatMap(generation -> generation.parts().stream())
               .mapToLong(PartDescription::records)
               .sum();
@@ -119,11 +141,11 @@ public final class SourceWait implements AutoCloseable {
     }
     // One transaction writes a watermark to all partitions.
     existing.forEach(table -> unmarked.add(new TopicPartition(names.topic(table), 0)));
-    watermarks = context.kafka().consumer(CLIENT_ID, Map.of());
+    watermarks = kafka.consumer(CLIENT_ID, Map.of());
     watermarks.assign(unmarked);
     topics.ends(unmarked).forEach(watermarks::seek);
     try {
-      new SnapshotRequests(context.kafka())
+      new SnapshotRequests(kafka)
           .add(
               names,
               existing.stream().map(t -> SnapshotRequest.ofWatermark(t, watermark)).toList());
@@ -135,6 +157,11 @@ public final class SourceWait implements AutoCloseable {
   /** The result of the last {@link #step}. */
   public boolean isOver() {
     return responded && unmarked.isEmpty();
+  }
+
+  /** Whether the last {@link #step} found no topics, as of a deleted generation. */
+  public boolean isAbsent() {
+    return probes == null;
   }
 
   /** Whether the source has not responded, or has reported that it cannot continue. */
@@ -158,13 +185,14 @@ public final class SourceWait implements AutoCloseable {
             .filter(topic -> names.table(topic).isPresent())
             .flatMap(topic -> topics.partitions(topic).stream())
             .toList();
-    return new TableTails(topics, context.kafka())
+    return new TableTails(topics, kafka)
         .lastCommitMs(partitions)
-        .or(() -> description().map(generation -> generation.applied().toEpochMilli()))
+        .or(() -> description.get().map(generation -> generation.applied().toEpochMilli()))
         .orElse(0L);
   }
 
-  private Optional<GenerationDescription> description() {
+  private static Optional<GenerationDescription> describe(
+      TableGeneration source, ReplayerContext context) {
     return context
         .client()
         .definitions()
@@ -177,6 +205,7 @@ public final class SourceWait implements AutoCloseable {
 
   @Override
   public void close() {
+    topics.close();
     if (probes != null) {
       probes.close();
     }

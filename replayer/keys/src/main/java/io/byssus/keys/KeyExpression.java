@@ -1,7 +1,4 @@
-package io.byssus.tables;
-
-import static io.byssus.tables.namespace.NamespaceOrigin.PARTITION_KEY;
-import static io.byssus.tables.namespace.NamespaceOrigin.SORT_KEY;
+package io.byssus.keys;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
@@ -11,16 +8,15 @@ import dev.cel.bundle.Cel;
 import dev.cel.bundle.CelFactory;
 import dev.cel.common.CelAbstractSyntaxTree;
 import dev.cel.common.CelValidationException;
+import dev.cel.common.ast.CelExpr;
 import dev.cel.common.types.MapType;
 import dev.cel.common.types.SimpleType;
 import dev.cel.runtime.CelEvaluationException;
 import dev.cel.runtime.Program;
-import io.byssus.expressions.FieldPaths;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * Makes the name of a row in another system, by an expression in CEL such as {@code 'order:' +
@@ -30,6 +26,12 @@ import java.util.Set;
  * key}: the two parts of the row's {@link RowKey}, with the partition key unescaped.
  */
 public final class KeyExpression {
+  /** The name of a row's partition key in an expression. */
+  public static final String PARTITION_KEY = "_partition_key";
+
+  /** The name of its sort key. */
+  public static final String SORT_KEY = "_sort_key";
+
   @SuppressWarnings("deprecation") // Stored results depend on the semantics of this runtime.
   private static final Cel CEL =
       CelFactory.legacyCelBuilder()
@@ -60,9 +62,9 @@ public final class KeyExpression {
     }
   }
 
-  /** The key columns that it names. */
-  public Set<String> columns() {
-    return new FieldPaths(syntax.getExpr(), "key").fields();
+  /** The expression's syntax tree. */
+  public CelExpr syntax() {
+    return syntax.getExpr();
   }
 
   /**

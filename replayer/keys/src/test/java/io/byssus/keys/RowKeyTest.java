@@ -1,4 +1,4 @@
-package io.byssus.tables;
+package io.byssus.keys;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;

@@ -1,4 +1,4 @@
-package io.byssus.tables;
+package io.byssus.keys;
 
 /**
  * A captured table.

@@ -1,4 +1,4 @@
-package io.byssus.tables;
+package io.byssus.keys;
 
 import io.byssus.model.XxHash64;
 import java.nio.charset.StandardCharsets;
