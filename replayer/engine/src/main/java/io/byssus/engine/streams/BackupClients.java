@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
@@ -44,6 +45,7 @@ public final class BackupClients implements KafkaClientSupplier {
   private final RecordGate gate;
   private final AssignmentCheck check;
   private volatile Runnable polled = () -> {};
+  private volatile BooleanSupplier skipsPoll = () -> false;
 
   /** Examines the copies of the offsets from which newly assigned partitions continue. */
   public interface AssignmentCheck {
@@ -71,6 +73,15 @@ public final class BackupClients implements KafkaClientSupplier {
   /** Runs an action on the consumer's thread after each poll. */
   public BackupClients afterEachPoll(Runnable action) {
     polled = action;
+    return this;
+  }
+
+  /**
+   * Asks the consumer's thread before each poll whether to omit it. If a thread waits for something
+   * after each poll, its next poll could otherwise be due after a single record.
+   */
+  public BackupClients skipPollIf(BooleanSupplier condition) {
+    skipsPoll = condition;
     return this;
   }
 
@@ -126,6 +137,9 @@ public final class BackupClients implements KafkaClientSupplier {
         Consumer.class,
         (proxy, method, args) -> {
           if (method.getName().equals("poll")) {
+            if (skipsPoll.getAsBoolean()) {
+              return ConsumerRecords.empty();
+            }
             ConsumerRecords<byte[], byte[]> records =
                 poll(consumer, gated, timeout.of((Duration) args[0], System.nanoTime()));
             if (!records.isEmpty()) {

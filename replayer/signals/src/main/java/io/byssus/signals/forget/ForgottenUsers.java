@@ -53,16 +53,20 @@ public final class ForgottenUsers {
   /**
    * Reads new requests, unless the copy was younger than {@code age} at a past time. However slow
    * Kafka is, one read satisfies all callers with earlier times.
+   *
+   * @return whether it has waited for a read
    */
-  public void refresh(
+  public boolean refresh(
       Duration age, long atNanos, KafkaClients kafka, Topics topics, String clusterName) {
-    if (!isYoungerThan(age, atNanos)) {
-      synchronized (this) {
-        if (!isYoungerThan(age, atNanos)) {
-          read(kafka, topics, clusterName);
-        }
+    if (isYoungerThan(age, atNanos)) {
+      return false;
+    }
+    synchronized (this) {
+      if (!isYoungerThan(age, atNanos)) {
+        read(kafka, topics, clusterName);
       }
     }
+    return true;
   }
 
   private void read(KafkaClients kafka, Topics topics, String clusterName) {

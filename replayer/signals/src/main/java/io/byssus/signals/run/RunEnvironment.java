@@ -29,6 +29,7 @@ final class RunEnvironment implements Environment {
   private volatile EventSpec spec;
   private volatile boolean hasDeadLetterTopic;
   private final ThreadLocal<Long> polledNanos = ThreadLocal.withInitial(System::nanoTime);
+  private final ThreadLocal<Boolean> waited = ThreadLocal.withInitial(() -> false);
 
   RunEnvironment(
       ReplayerContext context,
@@ -109,8 +110,21 @@ final class RunEnvironment implements Environment {
   /** Reads at most once for each poll. Otherwise a slow Kafka would cost a read for each event. */
   @Override
   public void refreshForgotten() {
-    forgotten.refresh(
-        ForgottenUsers.MAX_AGE, polledNanos.get(), context.kafka(), topics, context.clusterName());
+    if (forgotten.refresh(
+        ForgottenUsers.MAX_AGE,
+        polledNanos.get(),
+        context.kafka(),
+        topics,
+        context.clusterName())) {
+      waited.set(true);
+    }
+  }
+
+  /** Whether the calling thread has waited in {@link #refreshForgotten} since the last call. */
+  boolean takeWaited() {
+    boolean result = waited.get();
+    waited.set(false);
+    return result;
   }
 
   @Override

@@ -202,6 +202,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
     RecordGate gate = epochs.loop().map(OwnerLoop::gate).orElseGet(schemas::gate);
     return new BackupClients(context.kafka(), backup, gate)
         .afterEachPoll(environment::polled)
+        .skipPollIf(environment::takeWaited)
         .newStreams(SignalTopology.of(plan.with(agreed), environment, counts), settings);
   }
 
