@@ -42,6 +42,14 @@ public final class StreamsSettings {
     return Map.copyOf(settings);
   }
 
+  /** Adjusts the producer of an application that writes many records. See decision 0078. */
+  public static void useLargeBatches(Properties settings) {
+    settings.put(StreamsConfig.producerPrefix(ProducerConfig.LINGER_MS_CONFIG), 100);
+    settings.put(StreamsConfig.producerPrefix(ProducerConfig.BATCH_SIZE_CONFIG), 128 << 10);
+    settings.put(
+        StreamsConfig.producerPrefix(ProducerConfig.MAX_IN_FLIGHT_REQUESTS_PER_CONNECTION), 1);
+  }
+
   static Properties of(ReplayerContext context, String application, Replication replication) {
     Map<String, Object> ours = new HashMap<>(replication.streamsSettings());
     ours.put(StreamsConfig.APPLICATION_ID_CONFIG, application);

@@ -14,6 +14,7 @@ import io.byssus.engine.streams.BackupClients;
 import io.byssus.engine.streams.ExtraThreads;
 import io.byssus.engine.streams.RecordGate;
 import io.byssus.engine.streams.StreamsLoop;
+import io.byssus.engine.streams.StreamsSettings;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.definitions.v1.PartStatus.Role;
 import io.byssus.proto.internal.v1.GenerationReport;
@@ -45,7 +46,6 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
@@ -191,9 +191,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
     markedComplete = false;
     clock = Optional.empty();
     environment.update(opened);
-    // Results are visible only after a commit, which sends all batches: waiting costs no latency.
-    settings.put(StreamsConfig.producerPrefix(ProducerConfig.LINGER_MS_CONFIG), 100);
-    settings.put(StreamsConfig.producerPrefix(ProducerConfig.BATCH_SIZE_CONFIG), 128 << 10);
+    StreamsSettings.useLargeBatches(settings);
     epochs.start(plan, opened);
     if (plan.gated()) {
       // A task with several inputs must not wait for the records that the gate holds.
