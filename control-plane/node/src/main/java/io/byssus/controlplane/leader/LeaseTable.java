@@ -128,7 +128,11 @@ public final class LeaseTable {
   /** The nodes that are up in the map and whose lease has ended. */
   public synchronized List<Node> expired(ClusterImage image, long nowNanos) {
     notice(nowNanos);
-    leases.keySet().removeIf(nodeId -> image.node(nodeId).isEmpty());
+    // A new node gets its lease before the map has it.
+    leases
+        .entrySet()
+        .removeIf(
+            one -> image.node(one.getKey()).isEmpty() && one.getValue().endNanos - nowNanos <= 0);
     List<Node> expired = new ArrayList<>();
     for (Node node : image.nodes()) {
       if (!node.getUp()) {

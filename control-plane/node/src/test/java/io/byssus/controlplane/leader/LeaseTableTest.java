@@ -75,6 +75,13 @@ final class LeaseTableTest {
         "another's");
   }
 
+  @Test
+  void aNewNodeKeepsItsLeaseUntilItsRegistrationIsCommitted() {
+    leases.grant("s1", "a", START);
+    leases.expired(ClusterImage.of(ClusterMap.getDefaultInstance()), START + 10);
+    assertEquals(standing(80, Optional.of(20L)), leases.standing(node("a", true), START + 20));
+  }
+
   private long expiredThrough(Node node, long time) {
     expiredAt(node, time);
     return time;
