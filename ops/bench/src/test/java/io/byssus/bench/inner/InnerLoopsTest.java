@@ -8,14 +8,19 @@ import io.byssus.proto.log.v1.LogRecord;
 import io.byssus.proto.log.v1.Operation;
 import java.util.Collection;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.openjdk.jmh.results.RunResult;
+import org.openjdk.jmh.runner.BenchmarkList;
+import org.openjdk.jmh.runner.BenchmarkListEntry;
 import org.openjdk.jmh.runner.Runner;
+import org.openjdk.jmh.runner.format.OutputFormatFactory;
 import org.openjdk.jmh.runner.options.CommandLineOptions;
+import org.openjdk.jmh.runner.options.VerboseMode;
 
 /** Every benchmark runs once, for a moment, in this JVM. */
 class InnerLoopsTest {
@@ -31,6 +36,14 @@ class InnerLoopsTest {
   void everyBenchmarkRunsAndHasAFigure() throws Exception {
     var once = new CommandLineOptions("-f 0 -wi 0 -i 1 -r 2ms -foe true -v SILENT".split(" "));
     Collection<RunResult> results = new Runner(once).run();
+    var silent = OutputFormatFactory.createFormatInstance(System.out, VerboseMode.SILENT);
+    assertEquals(
+        BenchmarkList.defaultList().getAll(silent, List.of()).stream()
+            .map(BenchmarkListEntry::getUsername)
+            .collect(Collectors.toSet()),
+        results.stream()
+            .map(result -> result.getParams().getBenchmark())
+            .collect(Collectors.toSet()));
     assertEquals(
         EnumSet.allOf(RecordKind.class),
         results.stream()

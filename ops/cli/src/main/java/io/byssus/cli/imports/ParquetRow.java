@@ -105,6 +105,7 @@ record ParquetRow(JsonRow json, Map<String, Object> values, Map<String, String> 
     JsonNode node(Object value) {
       return switch (value) {
         case null -> NODES.nullNode();
+        case String text -> NODES.textNode(text);
         case Long number -> NODES.numberNode(number);
         case Boolean flag -> NODES.booleanNode(flag);
         case BigDecimal number -> raw(number.toPlainString());

@@ -68,7 +68,7 @@ public final class SinkLoop implements AutoCloseable {
     this.group = group;
 
     this.feed = new SinkFeed(kafka, group, backup, wanted, carrier, clock);
-    // Partitions that stay where they are go on while others move.
+    // A cooperative rebalance does not pause the partitions that keep their owner.
     this.loop =
         new GroupLoop(kafka, group, "sink-" + group, CooperativeStickyAssignor.class)
             .build(
