@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +30,7 @@ final class LookAhead {
   /** The reader waits meanwhile, and the server drops a reader that waits for a minute. */
   private static final Duration SCAN_TIMEOUT = Duration.ofSeconds(10);
 
+  private static final Duration SYNC_PAUSE = Duration.ofMillis(20);
   private static final int MAX_STATEMENTS = 10_000;
 
   private final Supplier<BinaryLogClient> clients;
@@ -48,7 +51,8 @@ final class LookAhead {
    *
    * @return empty if the scan failed or reached a limit
    */
-  Optional<List<LoggedStatement>> between(BinlogPosition reader, BinlogPosition end) {
+  Optional<List<LoggedStatement>> between(BinlogPosition reader, BinlogPosition end)
+      throws InterruptedException {
     if (reader.compareTo(end) >= 0) {
       return Optional.of(List.of());
     }
@@ -56,12 +60,19 @@ final class LookAhead {
     if (scanned == null || scanned.compareTo(reader) < 0) {
       scanned = reader;
     }
-    if (scanned.compareTo(end) < 0 && found.size() < MAX_STATEMENTS) {
-      try {
-        scan(end);
-      } catch (IOException | DebeziumException e) {
-        log.warn("Failed to scan the binlog after {} for DDL", scanned, e);
+    long deadline = System.nanoTime() + SCAN_TIMEOUT.toNanos();
+    BooleanSupplier ended =
+        () ->
+            scanned.compareTo(end) >= 0
+                || found.size() >= MAX_STATEMENTS
+                || System.nanoTime() - deadline > 0;
+    try {
+      // MySQL reports the end of a transaction at once, but sends it only after syncing the binlog.
+      while (!ended.getAsBoolean() && !scan(ended)) {
+        Thread.sleep(SYNC_PAUSE);
       }
+    } catch (IOException | DebeziumException e) {
+      log.warn("Failed to scan the binlog after {} for DDL", scanned, e);
     }
     return scanned.compareTo(end) < 0
         ? Optional.empty()
@@ -70,8 +81,9 @@ final class LookAhead {
                 found.headMap(end, true).values().stream().flatMap(List::stream).toList()));
   }
 
-  private void scan(BinlogPosition end) throws IOException {
-    long deadline = System.nanoTime() + SCAN_TIMEOUT.toNanos();
+  /** Reads events until the scan has ended, and returns false if the server has no more yet. */
+  private boolean scan(BooleanSupplier ended) throws IOException {
+    var failure = new AtomicReference<Exception>();
     BinaryLogClient client = clients.get();
     // Such a client has no server id, so that it does not displace the reader.
     client.setBlocking(false);
@@ -81,20 +93,27 @@ final class LookAhead {
         new BinaryLogClient.AbstractLifecycleListener() {
           @Override
           public void onEventDeserializationFailure(BinaryLogClient failed, Exception e) {
-            log.warn("Failed to scan the binlog after {} for DDL", scanned, e);
+            failure.set(e);
             disconnect(failed);
+          }
+
+          @Override
+          public void onCommunicationFailure(BinaryLogClient failed, Exception e) {
+            failure.set(e);
           }
         });
     client.registerEventListener(
         event -> {
           note(client.getBinlogFilename(), event);
-          if (scanned.compareTo(end) >= 0
-              || found.size() >= MAX_STATEMENTS
-              || System.nanoTime() - deadline > 0) {
+          if (ended.getAsBoolean()) {
             disconnect(client);
           }
         });
     client.connect();
+    if (failure.get() != null) {
+      throw new IOException(failure.get());
+    }
+    return ended.getAsBoolean();
   }
 
   private void note(String file, Event event) {
