@@ -30,7 +30,10 @@ import org.apache.kafka.clients.admin.Admin;
 final class ClusterSnapshot {
   private static final ReadOptions LINEARIZABLE =
       ReadOptions.defaults().withConsistency(Consistency.LINEARIZABLE);
-  private static final Pattern SERIES = Pattern.compile("(?m)^(byssus_\\w+)\\{(.*)} ");
+
+  /** Omits the metrics of callers, which exist only while a caller sends a request each second. */
+  private static final Pattern SERIES = Pattern.compile("(?m)^(byssus_(?!caller_)\\w+)\\{(.*)} ");
+
   private static final Pattern LABEL = Pattern.compile("(\\w+)=\"[^\"]*\"");
 
   private ClusterSnapshot() {}
