@@ -5,6 +5,7 @@ import com.github.shyiko.mysql.binlog.event.Event;
 import com.github.shyiko.mysql.binlog.event.EventHeaderV4;
 import com.github.shyiko.mysql.binlog.event.EventType;
 import com.google.common.collect.Lists;
+import io.byssus.runtime.Await;
 import io.debezium.DebeziumException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -68,9 +69,7 @@ final class LookAhead {
                 || System.nanoTime() - deadline > 0;
     try {
       // MySQL reports the end of a transaction at once, but sends it only after syncing the binlog.
-      while (!ended.getAsBoolean() && !scan(ended)) {
-        Thread.sleep(SYNC_PAUSE);
-      }
+      Await.until(Await.FOREVER, SYNC_PAUSE, () -> ended.getAsBoolean() || scan(ended));
     } catch (IOException | DebeziumException e) {
       log.warn("Failed to scan the binlog after {} for DDL", scanned, e);
     }
