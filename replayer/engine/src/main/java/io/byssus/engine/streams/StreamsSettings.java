@@ -46,8 +46,6 @@ public final class StreamsSettings {
   public static void useLargeBatches(Properties settings) {
     settings.put(StreamsConfig.producerPrefix(ProducerConfig.LINGER_MS_CONFIG), 100);
     settings.put(StreamsConfig.producerPrefix(ProducerConfig.BATCH_SIZE_CONFIG), 128 << 10);
-    settings.put(
-        StreamsConfig.producerPrefix(ProducerConfig.MAX_IN_FLIGHT_REQUESTS_PER_CONNECTION), 1);
   }
 
   static Properties of(ReplayerContext context, String application, Replication replication) {
@@ -62,6 +60,9 @@ public final class StreamsSettings {
     // Results are seen when they are committed. With 25 a fifth fewer events went through.
     ours.put(StreamsConfig.COMMIT_INTERVAL_MS_CONFIG, COMMIT_INTERVAL.toMillis());
     ours.put(StreamsConfig.producerPrefix(ProducerConfig.LINGER_MS_CONFIG), 5);
+    // With more requests in flight, the producer spins while a broker is busy; see decision 0078.
+    ours.put(StreamsConfig.producerPrefix(ProducerConfig.MAX_IN_FLIGHT_REQUESTS_PER_CONNECTION), 1);
+    ours.put(StreamsConfig.producerPrefix(ProducerConfig.BATCH_SIZE_CONFIG), 64 << 10);
     // What a definition costs to which nothing happens: it wakes ten times a second, and asks Kafka
     // twice. PollTimeout shortens the polls that follow input. Longer waits would delay timers,
     // new partitions and closing; see decision 0102.
