@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import org.awaitility.Awaitility;
 
 /**
  * An initialised cluster of real processes for one test. Where the test fails, the ends of all
@@ -41,6 +42,12 @@ public final class TestCluster implements AutoCloseable {
   private static final Duration START_LIMIT = Duration.ofMinutes(5);
   private static final Duration CALL_LIMIT = Duration.ofSeconds(10);
   private static final int TAIL_LINES = 40;
+
+  static {
+    // Kafka Streams rethrows the failure of a thread that it has replaced. In an embedded replayer,
+    // that would fail a wait of any test in this JVM.
+    Awaitility.doNotCatchUncaughtExceptionsByDefault();
+  }
 
   private final Path directory;
   private final ClusterProcesses processes;

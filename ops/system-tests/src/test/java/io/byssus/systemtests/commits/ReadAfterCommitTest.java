@@ -164,10 +164,7 @@ final class ReadAfterCommitTest {
   }
 
   private static ConditionFactory await() {
-    return Awaitility.await()
-        .dontCatchUncaughtExceptions()
-        .atMost(TIMEOUT)
-        .pollInterval(Duration.ofMillis(500));
+    return Awaitility.await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(500));
   }
 
   /** Only PostgreSQL logs the rows that a cascade deletes. */

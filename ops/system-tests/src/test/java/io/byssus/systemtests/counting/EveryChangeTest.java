@@ -19,6 +19,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * A webhook, a gRPC subscriber, an event stream and an Iceberg table receive every change of an
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
  * cluster. A run that finds a problem does not stop the others. See {@code
  * ops/docs/internals/testing.md} for the options.
  */
+@Isolated("its six pipelines and Spark keep two processors busy")
 final class EveryChangeTest {
   private static final Duration CALL_TIMEOUT = Duration.ofMinutes(2);
 

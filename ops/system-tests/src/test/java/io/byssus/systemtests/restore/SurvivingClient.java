@@ -90,7 +90,6 @@ final class SurvivingClient {
                 .settings()
                 .withChangeRetention(Duration.ofHours(1)));
     Awaitility.await()
-        .dontCatchUncaughtExceptions()
         .atMost(Duration.ofMinutes(1))
         .until(
             () ->
