@@ -8,7 +8,7 @@ import io.byssus.definitions.family.NextWork;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.definitions.family.WorkTopics;
-import io.byssus.engine.GenerationRemoval;
+import io.byssus.engine.GenerationResources;
 import io.byssus.engine.OffsetBackup;
 import io.byssus.engine.feed.ResultSink;
 import io.byssus.engine.feed.SinkTarget;
@@ -131,7 +131,7 @@ final class SinkRun implements GenerationRun {
             .map(namespace -> namespace.settings().name())
             .filter(name -> name.startsWith(names.namespacePrefix()))
             .toList();
-    GenerationRemoval.remove(context, names.group(), namespaces);
+    new GenerationResources(names.group(), List.of(), List.of(), namespaces).remove(context);
   }
 
   @Override

@@ -6,11 +6,11 @@ import io.byssus.proto.kv.v1.ResultCondition.Code;
 import io.byssus.runtime.Await;
 import io.byssus.runtime.PollInterval;
 import io.byssus.tables.Probe.Response;
-import io.byssus.tables.ProbeSender;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.flow.FlowBarrier;
 import io.byssus.tables.flow.FlowContext;
 import io.byssus.tables.flow.HeldException;
+import io.byssus.tables.flow.SourceBarrier;
 import io.byssus.tables.flow.StopCheck;
 import io.byssus.tables.flow.TableFlow;
 import io.byssus.tables.flow.TableFlow.Root;
@@ -33,7 +33,7 @@ final class WaitRounds implements AutoCloseable {
 
   private final TableFlow flow;
   private final FlowBarrier barrier;
-  private final ProbeSender probes;
+  private final SourceBarrier probes;
   private final Supplier<StopCheck> stops;
   private final BooleanSupplier marked;
 
@@ -53,7 +53,7 @@ final class WaitRounds implements AutoCloseable {
     this.flow = flow;
     barrier = new FlowBarrier(context, Clock.systemUTC(), flow.stages());
     probes =
-        new ProbeSender(
+        new SourceBarrier(
             flow.roots().stream().map(Root::topics).toList(),
             context.kafka(),
             context.topics(),
@@ -99,7 +99,7 @@ final class WaitRounds implements AutoCloseable {
         start(root);
       }
       while (probes.heldBy(root.topics()).isPresent()) {
-        flow.roots().forEach(any -> any.checkHold(probes));
+        probes.checkHolds();
         stop.check(root.generation());
         String reason = probes.heldBy(root.topics()).orElseThrow();
         if (!continues.test(Obstacle.of(root.generation().definition(), reason))) {

@@ -12,7 +12,7 @@ import io.byssus.proto.definitions.v1.PartStatus.Role;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.TableGeneration;
-import io.byssus.tables.flow.SourceBarrier;
+import io.byssus.tables.flow.SourceCatchUp;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -126,7 +126,7 @@ final class PredecessorCheck implements AutoCloseable {
     var source =
         TableGeneration.fetch(context.controlPlane(), generation.definition(), old.number());
     progress = "waiting for generation %d to read the database's log".formatted(old.number());
-    try (var wait = new SourceBarrier(source, Set.of(), context)) {
+    try (var wait = new SourceCatchUp(source, Set.of(), context)) {
       long activeMs = startMs;
       while (!wait.step()) {
         long nowMs = CLOCK.millis();

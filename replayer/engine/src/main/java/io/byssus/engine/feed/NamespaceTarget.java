@@ -1,11 +1,11 @@
 package io.byssus.engine.feed;
 
-import io.byssus.client.AlreadyExistsException;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.NamespaceNotFoundException;
 import io.byssus.client.admin.ConflictRule;
 import io.byssus.client.admin.NamespaceSettings;
 import io.byssus.clustermap.Threads;
+import io.byssus.engine.GenerationResources;
 import io.byssus.keys.TableName;
 import io.byssus.runtime.FaultPoint;
 import io.byssus.tables.TableRecord;
@@ -80,7 +80,7 @@ public final class NamespaceTarget implements SinkTarget {
     if (from.begun()) {
       check(name);
     } else {
-      create(client, name);
+      GenerationResources.createNamespace(client, settings(name));
     }
     return new TableMirror(client.namespace(name));
   }
@@ -99,18 +99,11 @@ public final class NamespaceTarget implements SinkTarget {
     }
   }
 
-  /** Creates a namespace for rows whose versions are offsets, unless it exists. */
-  public static void create(ByssusClient client, String name) {
-    try {
-      client
-          .admin()
-          .createNamespace(
-              NamespaceSettings.of(name)
-                  .withConflictRule(ConflictRule.VERSION)
-                  .withTombstoneRetention(REMEMBER_DELETES));
-    } catch (AlreadyExistsException e) {
-      // By this process earlier, or by another replayer.
-    }
+  /** The settings of a namespace for rows whose versions are offsets. */
+  public static NamespaceSettings settings(String name) {
+    return NamespaceSettings.of(name)
+        .withConflictRule(ConflictRule.VERSION)
+        .withTombstoneRetention(REMEMBER_DELETES);
   }
 
   private void rest() {

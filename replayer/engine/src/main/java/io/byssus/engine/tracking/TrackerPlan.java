@@ -1,7 +1,10 @@
 package io.byssus.engine.tracking;
 
+import io.byssus.runtime.kafka.TopicSpec;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.TopicClock.Stage;
+import io.byssus.tables.flow.DueTimes;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 
@@ -26,6 +29,14 @@ public record TrackerPlan(
     TrackerFormat format) {
   public TrackerPlan {
     settings = Map.copyOf(settings);
+  }
+
+  /** The topics that it writes, for an input with a number of partitions. */
+  public List<TopicSpec> topics(int inputPartitions) {
+    var written = new TopicSpec(output, partitions.orElse(inputPartitions), settings);
+    return format.publishesDueTimes()
+        ? List.of(written, DueTimes.spec(application))
+        : List.of(written);
   }
 
   /** The application's stage in a clock. */

@@ -12,9 +12,7 @@ import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.definitions.v1.PartStatus.Role;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeTopics;
-import io.byssus.tables.flow.DueTimes;
 import java.time.Clock;
-import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -57,10 +55,7 @@ public final class TrackerRun implements StreamsLoop.Application, AutoCloseable 
           "there is no topic " + plan.input() + "; processing starts once it exists");
     }
     plan.format().prepare();
-    topics.create(plan.output(), plan.partitions().orElse(partitions), plan.settings());
-    if (plan.format().publishesDueTimes()) {
-      topics.create(List.of(DueTimes.spec(plan.application())));
-    }
+    topics.create(plan.topics(partitions));
     // A stalled application is restarted, so checking each assignment covers stalls too.
     return new BackupClients(context.kafka(), backup, new RecordGate(Map.of()), missed::assigned)
         .newStreams(TrackerStep.topology(plan, new CheckedStores(TrackerStep.STORE)), settings);

@@ -2,7 +2,6 @@ package io.byssus.mergequeue.run;
 
 import static io.byssus.client.definitions.GenerationState.REMOVING;
 
-import io.byssus.client.AlreadyExistsException;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.NamespaceNotFoundException;
 import io.byssus.client.RefusedException;
@@ -12,7 +11,7 @@ import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
-import io.byssus.engine.GenerationRemoval;
+import io.byssus.engine.GenerationResources;
 import io.byssus.engine.streams.StreamsLoop;
 import io.byssus.engine.streams.StreamsSettings;
 import io.byssus.mergequeue.spec.MergeQueueSpec;
@@ -27,6 +26,7 @@ import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.proto.mergequeue.v1.CheckSettings;
 import io.byssus.proto.mergequeue.v1.MergeMethod;
 import io.byssus.proto.mergequeue.v1.QueueSettings;
+import io.byssus.runtime.kafka.TopicSpec;
 import io.byssus.runtime.kafka.Topics;
 import java.time.Duration;
 import java.time.Instant;
@@ -98,20 +98,10 @@ public final class QueueRun implements GenerationRun, StreamsLoop.Application {
 
   @Override
   public KafkaStreams prepare(Topics topics, Properties streams) {
-    Map<String, String> topic = new HashMap<>(StreamsSettings.KEPT);
-    topic.put("message.timestamp.type", "LogAppendTime");
-    topics.create(host.names().events(), 1, topic);
     if (host.names().epoch() != 0) {
       deleteFrozenChecks();
     }
-    try {
-      host.context()
-          .client()
-          .admin()
-          .createNamespace(NamespaceSettings.of(host.names().checks()).withDefaultTtl(KEEP_CHECKS));
-    } catch (AlreadyExistsException e) {
-      // Another replayer was first, or an earlier start.
-    }
+    resources(host.names(), true).create(topics, host.context().client());
     var clients =
         new DefaultKafkaClientSupplier() {
           @Override
@@ -198,13 +188,22 @@ public final class QueueRun implements GenerationRun, StreamsLoop.Application {
     if (defined && !generation.frozen()) {
       return;
     }
-    QueueNames names = names(generation, context);
+    resources(names(generation, context), !defined).remove(context);
+  }
+
+  /** The successor of a frozen generation shares the namespace of the checks. */
+  private static GenerationResources resources(QueueNames names, boolean withChecks) {
+    Map<String, String> settings = new HashMap<>(StreamsSettings.KEPT);
+    settings.put("message.timestamp.type", "LogAppendTime");
     // The hyphen of Kafka Streams' topics can also continue the name of another queue.
     String changelog = names.application() + "-" + EventApplier.CHANGELOG;
-    GenerationRemoval.remove(
-        context,
-        name -> GenerationRemoval.isOf(names.application(), name) || name.equals(changelog),
-        defined ? List.of() : List.of(names.checks()));
+    return new GenerationResources(
+        name -> GenerationResources.isOf(names.application(), name) || name.equals(changelog),
+        List.of(new TopicSpec(names.events(), 1, settings)),
+        withChecks
+            ? List.of(NamespaceSettings.of(names.checks()).withDefaultTtl(KEEP_CHECKS))
+            : List.of(),
+        List.of());
   }
 
   private static boolean isDefined(DefinitionName name, ReplayerContext context) {

@@ -24,7 +24,6 @@ import org.apache.kafka.common.TopicPartition;
 public record HistoryCopy(
     Topics topics, KafkaClients kafka, HistoryFolder folder, List<String> parts)
     implements SharedCopy.Source {
-  public static final int PARTITIONS = 4;
 
   private static final int SEARCH_OFFSETS = 5_000;
 

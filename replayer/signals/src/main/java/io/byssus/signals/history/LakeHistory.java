@@ -3,7 +3,6 @@ package io.byssus.signals.history;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.byssus.clustermap.Threads;
-import io.byssus.engine.streams.StreamsSettings;
 import io.byssus.files.DataFile;
 import io.byssus.files.S3Files;
 import io.byssus.runtime.kafka.KafkaClients;
@@ -35,8 +34,7 @@ import org.apache.kafka.common.TopicPartition;
  * new listing and a new group. See decision 0116.
  *
  * @param secrets returns the content of a secret file
- * @param topic receives the events
- * @param partitions of the definition
+ * @param copies the partitions of the topic that receives the events
  */
 public record LakeHistory(
     Topics topics,
@@ -44,16 +42,19 @@ public record LakeHistory(
     UnaryOperator<String> secrets,
     EventSource source,
     HistoryGap gap,
-    String topic,
-    int partitions) {
+    List<TopicPartition> copies) {
   private static final int MAX_ROUNDS = 10;
   private static final int MAX_THREADS = 4;
   private static final long HEAP_BYTES_PER_THREAD = 256 << 20;
   private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(1);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(8);
 
-  private static String group(String topic, int round) {
-    return round == 0 ? topic : topic + "." + round;
+  private String topic() {
+    return copies.getFirst().topic();
+  }
+
+  private String group(int round) {
+    return round == 0 ? topic() : topic() + "." + round;
   }
 
   /**
@@ -65,13 +66,12 @@ public record LakeHistory(
    */
   public List<String> copy(BooleanSupplier built, Consumer<String> progress)
       throws InterruptedException {
-    List<TopicPartition> copies =
-        topics.create(topic, Math.max(HistoryCopy.PARTITIONS, partitions), StreamsSettings.KEPT);
-    WriteOnceRecord outcome = WriteOnceRecord.of(kafka, topics, topic + ".outcome");
+
+    WriteOnceRecord outcome = WriteOnceRecord.of(kafka, topics, topic() + ".outcome");
     Optional<byte[]> stored = outcome.find();
     if (stored.isEmpty() && !built.getAsBoolean()) {
       try (S3Files store = source.s3().orElseThrow().open(secrets)) {
-        String warnings = String.join("\n", copyRounds(store, copies, progress));
+        String warnings = String.join("\n", copyRounds(store, progress));
         stored = Optional.of(outcome.propose(warnings.getBytes(UTF_8)));
       } catch (IOException e) {
         throw new UncheckedIOException("'history' cannot be read: " + e.getMessage(), e);
@@ -80,8 +80,7 @@ public record LakeHistory(
     return stored.map(text -> new String(text, UTF_8).lines().toList()).orElse(List.of());
   }
 
-  private List<String> copyRounds(
-      S3Files store, List<TopicPartition> copies, Consumer<String> progress)
+  private List<String> copyRounds(S3Files store, Consumer<String> progress)
       throws IOException, InterruptedException {
     Optional<LakeListing> first = LakeListing.find(this::record, "0");
     LakeListing listing =
@@ -95,10 +94,10 @@ public record LakeHistory(
         listing = next.get();
         continue;
       }
-      String group = group(topic, round);
+      String group = group(round);
       var files = new LakeCopy(store, listing.files(), source, gap.clock().millis());
       try {
-        copyFiles(group, copies, listing, files, progress);
+        copyFiles(group, listing, files, progress);
         long newestMs = newestMs(SharedCopy.committed(topics, group, copies));
         return warnings(listing, round, newestMs, progress);
       } catch (NoSuchFileException gone) {
@@ -120,7 +119,7 @@ public record LakeHistory(
   }
 
   private WriteOnceRecord record(String key) {
-    return WriteOnceRecord.of(kafka, topics, topic + ".files", key);
+    return WriteOnceRecord.of(kafka, topics, topic() + ".files", key);
   }
 
   private static long newestMs(List<Progress> progress) {
@@ -143,11 +142,7 @@ public record LakeHistory(
 
   /** Each thread is a member of the group, so threads and replayers share the work alike. */
   private void copyFiles(
-      String group,
-      List<TopicPartition> copies,
-      LakeListing listing,
-      LakeCopy files,
-      Consumer<String> progress)
+      String group, LakeListing listing, LakeCopy files, Consumer<String> progress)
       throws IOException, InterruptedException {
     Runtime runtime = Runtime.getRuntime();
     long fitting =

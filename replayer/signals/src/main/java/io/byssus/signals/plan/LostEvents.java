@@ -16,6 +16,7 @@ import io.byssus.tables.DerivedTable;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.flow.FlowContext;
+import io.byssus.tables.plan.GenerationPlan;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -63,7 +64,15 @@ public final class LostEvents {
         new SignalNames(context.clusterName(), serving.definition(), serving.number());
     this.inputs = inputs;
     this.served = (EventSpec) serving.spec();
-    this.needed = new NeededOffsets(topics, context.kafka(), servingNames);
+    this.needed =
+        new NeededOffsets(
+            topics,
+            context.kafka(),
+            servingNames,
+            GenerationPlan.stored(serving.stored())
+                .map(SignalDecisions::of)
+                .orElse(SignalDecisions.NONE)
+                .starts());
     this.appliedMs =
         TableGeneration.all(context.controlPlane(), serving.definition()).stream()
             .filter(one -> one.building() || one.state() == GenerationState.SERVING)
@@ -339,7 +348,7 @@ public final class LostEvents {
     }
     List<TopicPartition> partitions = topics.partitions(topic);
     Map<TopicPartition, Long> next = topics.offsets(partitions, OffsetSpec.earliest());
-    needed.read(partitions, keptMs).forEach((at, first) -> next.merge(at, first, Math::max));
+    needed.read(topic, partitions, keptMs).forEach((at, first) -> next.merge(at, first, Math::max));
     Map<TopicPartition, Long> ends = topics.ends(partitions);
     var uncommitted = Map.of("isolation.level", "read_uncommitted");
     try (var reader =

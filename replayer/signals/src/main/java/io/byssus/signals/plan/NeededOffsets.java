@@ -1,5 +1,6 @@
 package io.byssus.signals.plan;
 
+import com.google.common.collect.Iterables;
 import io.byssus.engine.OffsetBackup;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
@@ -7,9 +8,9 @@ import io.byssus.signals.remote.CopyStarts;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
@@ -17,19 +18,26 @@ import org.apache.kafka.common.TopicPartition;
  * The offsets of source partitions from which a generation's results may need the events.
  *
  * <p>Kafka does not report the age of deleted records, so a generation records these offsets while
- * it can still see the records. They are stored in its {@link OffsetBackup}, as the offsets of a
- * group that has no members. Every stored offset stays true, so replayers may overwrite each
- * other's: a lower or missing one only withholds a rebuild. See decision 0065. For one thread.
+ * it can still see the records. Those at its start are in its plan. Later ones are stored in its
+ * {@link OffsetBackup}, as the offsets of a group that has no members. Every stored offset stays
+ * true, so replayers may overwrite each other's: a lower or missing one only withholds a rebuild.
+ * See decision 0065. For one thread.
  */
 public final class NeededOffsets {
+  /** Keeps a plan within its size limit. */
+  private static final int MAX_STARTS = 4_096;
+
   private final Topics topics;
   private final KafkaClients kafka;
   private final String application;
   private final String group;
   private final OffsetBackup backup;
+  private final Map<String, List<Long>> starts;
   private final Map<TopicPartition, Long> stored = new HashMap<>();
 
-  public NeededOffsets(Topics topics, KafkaClients kafka, SignalNames names) {
+  public NeededOffsets(
+      Topics topics, KafkaClients kafka, SignalNames names, Map<String, List<Long>> starts) {
+    this.starts = starts;
     this.topics = topics;
     this.kafka = kafka;
     this.application = names.application();
@@ -38,18 +46,21 @@ public final class NeededOffsets {
   }
 
   /**
-   * Records that the generation never reads what a topic has already lost.
-   *
-   * @param unstarted whether no replayer has started the generation; evaluated after the offsets
-   *     are read, so that no replayer can have read an earlier record
+   * For a generation's plan: by topic id, the first offset of each partition. The generation never
+   * reads what a topic has lost before it starts.
    */
-  public void recordStart(String topic, BooleanSupplier unstarted) {
-    Map<TopicPartition, Long> starts =
-        topics.offsets(topics.partitions(topic), OffsetSpec.earliest());
-    starts.values().removeIf(offset -> offset == 0);
-    if (!starts.isEmpty() && unstarted.getAsBoolean()) {
-      store(starts);
+  static Map<String, List<Long>> starts(Topics topics, List<String> sources) {
+    Map<String, List<Long>> starts = new HashMap<>();
+    int room = MAX_STARTS;
+    for (TopicDescription topic : topics.describe(sources.stream().distinct().toList())) {
+      List<TopicPartition> partitions = Topics.partitions(topic.name(), topic.partitions().size());
+      Map<TopicPartition, Long> first = topics.offsets(partitions, OffsetSpec.earliest());
+      if (partitions.size() <= room && first.values().stream().anyMatch(offset -> offset > 0)) {
+        starts.put(topic.topicId().toString(), partitions.stream().map(first::get).toList());
+        room -= partitions.size();
+      }
     }
+    return starts;
   }
 
   /** Records the ends of the partitions that have no record newer than {@code keptMs}. */
@@ -63,8 +74,8 @@ public final class NeededOffsets {
             at -> ends.get(at) <= stored.getOrDefault(at, 0L) || !isOld(newest.get(at), keptMs));
     if (!ends.isEmpty()) {
       // A partition that was emptied in between may have held newer records.
-      Map<TopicPartition, Long> starts = topics.offsets(ends.keySet(), OffsetSpec.earliest());
-      ends.keySet().removeIf(at -> starts.get(at) >= ends.get(at));
+      Map<TopicPartition, Long> first = topics.offsets(ends.keySet(), OffsetSpec.earliest());
+      ends.keySet().removeIf(at -> first.get(at) >= ends.get(at));
       store(ends);
     }
   }
@@ -97,10 +108,17 @@ public final class NeededOffsets {
    *
    * @param keptMs events up to this time have no part in a result any more
    */
-  Map<TopicPartition, Long> read(List<TopicPartition> partitions, long keptMs) {
+  Map<TopicPartition, Long> read(String topic, List<TopicPartition> partitions, long keptMs) {
+    List<Long> planned =
+        topics
+            .describe(topic)
+            .map(found -> starts.get(found.topicId().toString()))
+            .orElse(List.of());
     Map<TopicPartition, Long> needed = new HashMap<>();
-    partitions.forEach(at -> needed.put(at, 0L));
-    backup.saved(group, partitions).forEach((at, saved) -> needed.put(at, saved.offset().offset()));
+    partitions.forEach(at -> needed.put(at, Iterables.get(planned, at.partition(), 0L)));
+    backup
+        .saved(group, partitions)
+        .forEach((at, saved) -> needed.merge(at, saved.offset().offset(), Math::max));
     backup
         .saved(application, partitions)
         .forEach(
@@ -119,17 +137,17 @@ public final class NeededOffsets {
    */
   boolean areDeleted(String topic, long keptMs, boolean hasTopics) {
     List<TopicPartition> partitions = topics.partitions(topic);
-    Map<TopicPartition, Long> starts = topics.offsets(partitions, OffsetSpec.earliest());
+    Map<TopicPartition, Long> first = topics.offsets(partitions, OffsetSpec.earliest());
     Map<TopicPartition, Long> oldest = timestamps(topics, partitions, OffsetSpec.forTimestamp(0));
     List<TopicPartition> suspect =
         partitions.stream()
-            .filter(at -> starts.get(at) > 0 && !isOld(oldest.get(at), keptMs))
+            .filter(at -> first.get(at) > 0 && !isOld(oldest.get(at), keptMs))
             .toList();
     if (suspect.isEmpty() || !hasTopics) {
       return !suspect.isEmpty();
     }
-    Map<TopicPartition, Long> needed = read(suspect, keptMs);
-    return suspect.stream().anyMatch(at -> needed.get(at) < starts.get(at));
+    Map<TopicPartition, Long> needed = read(topic, suspect, keptMs);
+    return suspect.stream().anyMatch(at -> needed.get(at) < first.get(at));
   }
 
   /** Whether the other cluster had deleted events that a result may need before a copy began. */

@@ -4,6 +4,7 @@ import io.byssus.signals.topology.Retraction;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.flow.FlowContext;
 import io.byssus.tables.plan.GenerationPlan;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -12,8 +13,16 @@ import java.util.stream.Collectors;
  * This family's part of a {@link GenerationPlan}.
  *
  * @param forced whether the mode is {@code row} only because an input prevents {@code transaction}
+ * @param starts see {@link NeededOffsets#starts}
  */
-public record SignalDecisions(Retraction retraction, Inheritance inheritance, boolean forced) {
+public record SignalDecisions(
+    Retraction retraction,
+    Inheritance inheritance,
+    boolean forced,
+    Map<String, List<Long>> starts) {
+  public static final SignalDecisions NONE =
+      new SignalDecisions(Retraction.NONE, Inheritance.NONE, false, Map.of());
+
   public static SignalDecisions of(GenerationPlan plan) {
     Map<String, Object> fields = plan.decisions();
     return new SignalDecisions(
@@ -21,7 +30,8 @@ public record SignalDecisions(Retraction retraction, Inheritance inheritance, bo
         fields.get("inheritance") instanceof Map<?, ?> stored
             ? inheritance(stored)
             : Inheritance.NONE,
-        Boolean.TRUE.equals(fields.get("forced")));
+        Boolean.TRUE.equals(fields.get("forced")),
+        fields.get("starts") instanceof Map<?, ?> stored ? starts(stored) : Map.of());
   }
 
   /** Whether a generation has started with the results of another. Blocks. */
@@ -43,6 +53,16 @@ public record SignalDecisions(Retraction retraction, Inheritance inheritance, bo
         ((Number) fields.get("decided_ms")).longValue());
   }
 
+  private static Map<String, List<Long>> starts(Map<?, ?> topics) {
+    Map<String, List<Long>> starts = new HashMap<>();
+    topics.forEach(
+        (id, offsets) ->
+            starts.put(
+                (String) id,
+                ((List<?>) offsets).stream().map(one -> ((Number) one).longValue()).toList()));
+    return starts;
+  }
+
   Map<String, Object> toJson() {
     return Map.of(
         "retraction",
@@ -56,6 +76,8 @@ public record SignalDecisions(Retraction retraction, Inheritance inheritance, bo
             "decided_ms",
             inheritance.decidedMs()),
         "forced",
-        forced);
+        forced,
+        "starts",
+        starts);
   }
 }

@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * What everything is called that belongs to one generation.
@@ -169,6 +170,13 @@ public record SignalNames(String cluster, DefinitionName definition, int generat
       }
     }
     return histories;
+  }
+
+  /** The source of a topic of events whose history is in S3. */
+  public Optional<EventSource> lake(EventSpec spec, String events) {
+    return spec.sources().stream()
+        .filter(source -> source.s3().isPresent() && events(source, Map.of()).equals(events))
+        .findFirst();
   }
 
   /** The repartition topic, if the generation keeps events. */

@@ -15,6 +15,7 @@ import io.byssus.tables.types.FieldUses;
 import io.byssus.tables.types.StoredTypes;
 import io.byssus.tables.types.TableType;
 import java.time.Clock;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -27,12 +28,21 @@ public record SignalPlanner(RunnableGeneration generation, InputTypes inputs, Fl
     var names = SignalNames.of(generation, context.clusterName());
     Optional<StoredTypes> types = generation.typed() ? Optional.of(types(spec)) : Optional.empty();
     var mode = new AtomicityDecider(generation, inputs.databases(), context).decide();
+    Inheritance inheritance =
+        new InheritanceDecider(context, Clock.systemUTC()).decide(names, spec, generation.inputs());
+    List<String> withoutHistory =
+        spec.sources().stream()
+            .map(source -> names.events(source, generation.inputs()))
+            .filter(topic -> !names.histories(spec).containsKey(topic))
+            .toList();
     var decisions =
         new SignalDecisions(
             Retraction.of(spec, this::setsKeepLast),
-            new InheritanceDecider(context, Clock.systemUTC())
-                .decide(names, spec, generation.inputs()),
-            mode.forced());
+            inheritance,
+            mode.forced(),
+            inheritance.inherits()
+                ? Map.of()
+                : NeededOffsets.starts(context.topics(), withoutHistory));
     return new GenerationPlan(
         types, mode.atomicity(), mode.weakness(), mode.isGated(), decisions.toJson());
   }

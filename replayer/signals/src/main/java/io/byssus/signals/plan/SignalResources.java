@@ -5,7 +5,7 @@ import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.definitions.family.WorkTopics;
-import io.byssus.engine.GenerationRemoval;
+import io.byssus.engine.GenerationResources;
 import io.byssus.engine.OffsetBackup;
 import io.byssus.engine.feed.ResultTopics;
 import io.byssus.engine.streams.StreamsSettings;
@@ -19,8 +19,6 @@ import io.byssus.signals.spec.AggregateSpec;
 import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.SpecColumns;
-import io.byssus.signals.topology.Retraction;
-import io.byssus.signals.topology.SignalPlan;
 import io.byssus.signals.topology.SignalTopology;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TopicClock.Deferred;
@@ -48,9 +46,12 @@ import org.apache.kafka.common.TopicPartition;
 public record SignalResources(
     SignalNames names,
     EventSpec spec,
-    Retraction retraction,
+    SignalDecisions decisions,
     boolean gated,
     Map<DefinitionName, Integer> inputs) {
+  /** The copy of a history has this many partitions; one from S3 has at least as many. */
+  private static final int HISTORY_PARTITIONS = 4;
+
   /** What Kafka Streams would set for a repartition topic. */
   private static final Map<String, String> REPARTITION_SETTINGS =
       ImmutableMap.<String, String>builder()
@@ -60,10 +61,6 @@ public record SignalResources(
           .put("message.timestamp.type", "CreateTime")
           .buildOrThrow();
 
-  public SignalResources(SignalNames names, SignalPlan plan, Map<DefinitionName, Integer> inputs) {
-    this(names, plan.spec(), plan.retraction(), plan.gated(), inputs);
-  }
-
   /** The flow through a generation that has started. Blocks. */
   public static GenerationFlow flow(TableGeneration generation, FlowContext context) {
     GenerationPlan plan = context.plan(generation);
@@ -71,7 +68,7 @@ public record SignalResources(
         new SignalResources(
             new SignalNames(context.clusterName(), generation.definition(), generation.number()),
             (EventSpec) generation.spec(),
-            SignalDecisions.of(plan).retraction(),
+            SignalDecisions.of(plan),
             plan.marks(),
             generation.inputs());
     return new GenerationFlow(
@@ -82,15 +79,26 @@ public record SignalResources(
 
   /** Removes a generation's topics, groups and namespaces. */
   public static void remove(RunnableGeneration generation, ReplayerContext context) {
-    var names = SignalNames.of(generation, context.clusterName());
-    GenerationRemoval.remove(context, names.application(), names.namespaces().values());
+    new SignalResources(
+            SignalNames.of(generation, context.clusterName()),
+            (EventSpec) generation.spec(),
+            SignalDecisions.NONE,
+            false,
+            generation.inputs())
+        .owned()
+        .remove(context);
+  }
+
+  /** What the generation owns. */
+  public GenerationResources owned() {
+    return new GenerationResources(
+        names.application(), topics(), List.of(), names.namespaces().values());
   }
 
   /**
-   * All topics but the changelogs. Kafka Streams would assign a repartition topic of its own making
-   * before the brokers know it.
+   * Kafka Streams would assign a repartition topic of its own making before the brokers know it.
    */
-  public List<TopicSpec> topics() {
+  private List<TopicSpec> topics() {
     List<TopicSpec> topics = new ArrayList<>();
     topics.add(OffsetBackup.topic(names.application()));
     if (hasState()) {
@@ -114,12 +122,24 @@ public record SignalResources(
                   ? ResultTopics.SETTINGS
                   : ResultTopics.settings(spec.lifetime(spec.events().getFirst()))));
     }
+    if (decisions.inheritance().inherits()) {
+      topics.add(new TopicSpec(names.inheritance(), 1, Map.of()));
+    }
+    names
+        .histories(spec)
+        .forEach(
+            (events, copy) -> {
+              int shares = names.lake(spec, events).isPresent() ? spec.partitions() : 0;
+              topics.add(
+                  new TopicSpec(copy, Math.max(HISTORY_PARTITIONS, shares), StreamsSettings.KEPT));
+            });
     return topics;
   }
 
   /** Whether the application has stores, and therefore timers or sweeps. */
   public boolean hasState() {
-    return SignalTopology.keepsEvents(spec, retraction) || SignalTopology.tracksRows(spec);
+    return SignalTopology.keepsEvents(spec, decisions.retraction())
+        || SignalTopology.tracksRows(spec);
   }
 
   /** The stages from the input topics to those of the results. */
@@ -140,10 +160,10 @@ public record SignalResources(
   }
 
   private List<String> repartitions() {
-    if (!SignalTopology.keepsEvents(spec, retraction)) {
+    if (!SignalTopology.keepsEvents(spec, decisions.retraction())) {
       return List.of();
     }
-    return SignalTopology.mergesResults(spec, retraction)
+    return SignalTopology.mergesResults(spec, decisions.retraction())
         ? List.of(names.byUser(), names.byResult())
         : List.of(names.byUser());
   }

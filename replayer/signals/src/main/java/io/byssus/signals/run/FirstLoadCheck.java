@@ -4,11 +4,9 @@ import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.model.ByssusException;
 import io.byssus.runtime.kafka.Topics;
-import io.byssus.signals.plan.Inheritance;
 import io.byssus.signals.plan.LostEvents;
 import io.byssus.signals.plan.SignalNames;
 import io.byssus.signals.plan.SignalResources;
-import io.byssus.signals.topology.SignalPlan;
 import io.byssus.tables.flow.FlowBarrier;
 import io.byssus.tables.flow.FlowContext;
 import java.time.Clock;
@@ -55,14 +53,14 @@ final class FirstLoadCheck {
    *
    * @param timeMs the time of the generation's {@link SignalClock}
    */
-  boolean passes(SignalPlan plan, Inheritance inheritance, Topics topics, long timeMs)
+  boolean passes(SignalResources resources, Topics topics, long timeMs)
       throws ExecutionException, InterruptedException {
     if (System.nanoTime() - recheckAt < 0) {
       return false;
     }
     var flow = FlowContext.of(context, topics);
     if (barrier.isEmpty()) {
-      var stages = new SignalResources(names, plan, inputs).computing(topics::partitions);
+      var stages = resources.computing(topics::partitions);
       barrier = Optional.of(new FlowBarrier(flow, CLOCK, stages));
       barrierMs = timeMs;
     }
@@ -70,14 +68,15 @@ final class FirstLoadCheck {
       if (!barrier.get().step()) {
         return false;
       }
-      Optional<LostEvents> lost = inheritance.inherits() ? Optional.empty() : lostEvents(flow);
-      if (lost.isPresent() && lost.get().awaitsCopy(plan.spec(), barrierMs)) {
+      Optional<LostEvents> lost =
+          resources.decisions().inheritance().inherits() ? Optional.empty() : lostEvents(flow);
+      if (lost.isPresent() && lost.get().awaitsCopy(resources.spec(), barrierMs)) {
         restart();
         refusal = "";
       } else {
         refusal =
-            lost.flatMap(events -> events.refusal(plan.spec()))
-                .or(() -> lost.flatMap(events -> events.unreadableHistory(plan.spec(), names)))
+            lost.flatMap(events -> events.refusal(resources.spec()))
+                .or(() -> lost.flatMap(events -> events.unreadableHistory(resources.spec(), names)))
                 .orElse("");
       }
     } catch (ByssusException e) {

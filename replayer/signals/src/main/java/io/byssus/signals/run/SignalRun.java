@@ -90,7 +90,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
   private volatile String progress = "";
 
   private volatile List<String> historyWarnings = List.of();
-  private volatile Inheritance inheritance = Inheritance.NONE;
+  private volatile SignalDecisions decisions = SignalDecisions.NONE;
 
   /** Empty while the time is unknown, because an input is still being built. */
   private volatile Optional<SignalClock> clock = Optional.empty();
@@ -168,11 +168,10 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
     new SignalSetup(names, plan, context, opened).checkSources();
     Optional<StoredTypes> agreed = agree(opened);
     var setup = new SignalSetup(names, plan, context, opened);
-    var needed = new NeededOffsets(opened, context.kafka(), names);
-    if (!inheritance.inherits()) {
-      setup.recordStart(needed);
-    }
-    results = setup.prepareTopics(resources());
+    Map<String, List<TopicPartition>> created =
+        resources().owned().create(opened, context.client());
+    results = plan.tables().stream().flatMap(table -> created.get(table).stream()).toList();
+    Inheritance inheritance = decisions.inheritance();
     try {
       if (inheritance.inherits()) {
         String copying = "copying the results of generation " + inheritance.from() + ": ";
@@ -181,11 +180,12 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
       } else {
         setup.checkOffsets(backup, results);
       }
-      historyWarnings = setup.copyHistory(text -> progress = text);
+      historyWarnings = setup.copyHistory(created, text -> progress = text);
     } finally {
       progress = "";
     }
     topics = opened;
+    var needed = new NeededOffsets(opened, context.kafka(), names, decisions.starts());
     sources = new SourceWatcher(opened, plan, needed, CLOCK);
     firstLoad.restart();
     markedComplete = false;
@@ -209,9 +209,8 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
     var flow = FlowContext.of(context, opened);
     GenerationPlan agreed =
         plans.agree(opened, new SignalPlanner(generation, inputTypes, flow)::plan);
-    var decisions = SignalDecisions.of(agreed);
+    decisions = SignalDecisions.of(agreed);
     plan = plan.with(decisions.retraction()).gated(agreed.marks());
-    inheritance = decisions.inheritance();
     eraser.use(decisions);
     types.use(agreed.types());
     epochs.use(agreed, flow);
@@ -219,7 +218,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
   }
 
   private SignalResources resources() {
-    return new SignalResources(names, plan, inputs);
+    return new SignalResources(names, plan.spec(), decisions, plan.gated(), inputs);
   }
 
   private long time(int partition) {
@@ -298,7 +297,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
 
   private void markComplete(long timeMs) throws ExecutionException, InterruptedException {
     // Without events the clock passes before the application runs, which would serve with an error.
-    if (loop.problem().isEmpty() && firstLoad.passes(plan, inheritance, topics, timeMs)) {
+    if (loop.problem().isEmpty() && firstLoad.passes(resources(), topics, timeMs)) {
       epochs
           .loop()
           .ifPresentOrElse(
@@ -339,7 +338,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
         .filter(warning -> !events.getWarningsList().contains(warning))
         .forEach(events::addWarnings);
     eraser.warning().ifPresent(events::addWarnings);
-    inheritance.warning(CLOCK.millis()).ifPresent(events::addWarnings);
+    decisions.inheritance().warning(CLOCK.millis()).ifPresent(events::addWarnings);
     clock.flatMap(known -> plan.retraction().warning(plan.spec())).ifPresent(events::addWarnings);
     counts.warning(names.definition()).ifPresent(events::addWarnings);
     GenerationReport.Builder report = GenerationReport.newBuilder();

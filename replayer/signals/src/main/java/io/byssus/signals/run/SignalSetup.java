@@ -3,7 +3,6 @@ package io.byssus.signals.run;
 import io.byssus.definitions.CopiedTopic;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.engine.OffsetBackup;
-import io.byssus.engine.streams.StreamsSettings;
 import io.byssus.runtime.kafka.TopicReader;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.events.HistoryFolder;
@@ -13,9 +12,7 @@ import io.byssus.signals.history.HistoryGap;
 import io.byssus.signals.history.InheritedResults;
 import io.byssus.signals.history.LakeHistory;
 import io.byssus.signals.history.SharedCopy;
-import io.byssus.signals.plan.NeededOffsets;
 import io.byssus.signals.plan.SignalNames;
-import io.byssus.signals.plan.SignalResources;
 import io.byssus.signals.remote.CopyStarts;
 import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.topology.SignalPlan;
@@ -26,7 +23,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -68,27 +64,6 @@ record SignalSetup(SignalNames names, SignalPlan plan, ReplayerContext context, 
   }
 
   /**
-   * Records what the source topics had lost before the generation started. Call it before {@link
-   * #prepareTopics}, and only if the generation inherits nothing.
-   */
-  void recordStart(NeededOffsets needed) {
-    BooleanSupplier unstarted = () -> topics.describe(names.results()).isEmpty();
-    if (unstarted.getAsBoolean()) {
-      plan.events().stream()
-          .distinct()
-          .filter(topic -> !plan.histories().containsKey(topic))
-          .forEach(
-              topic -> needed.recordStart(topic, () -> unstarted.getAsBoolean() && !isBuilt()));
-    }
-  }
-
-  /** Creates the generation's topics, and returns the partitions of its results. */
-  List<TopicPartition> prepareTopics(SignalResources resources) {
-    Map<String, List<TopicPartition>> created = topics.create(resources.topics());
-    return plan.tables().stream().flatMap(table -> created.get(table).stream()).toList();
-  }
-
-  /**
    * Refuses to start a generation that has processed events but has no offsets, which happens if
    * they expired under a release without an {@link OffsetBackup}. Its position cannot be recovered.
    */
@@ -122,21 +97,23 @@ record SignalSetup(SignalNames names, SignalPlan plan, ReplayerContext context, 
   /**
    * Copies the history files into their topics, together with the other replayers.
    *
+   * @param created the partitions of the generation's topics
    * @param progress receives the text for the generation's status
    * @return the warnings about the history
    */
-  List<String> copyHistory(Consumer<String> progress) throws InterruptedException {
+  List<String> copyHistory(Map<String, List<TopicPartition>> created, Consumer<String> progress)
+      throws InterruptedException {
     List<String> warnings = new ArrayList<>();
     LongConsumer copied =
         count -> progress.accept("copying events from files: " + count + " so far");
     for (Map.Entry<String, String> history : plan.histories().entrySet()) {
-      Optional<LakeHistory> lake = lake(history.getKey(), history.getValue());
+      List<TopicPartition> copies = created.get(history.getValue());
+      Optional<LakeHistory> lake = lake(history.getKey(), copies);
       if (lake.isPresent()) {
         warnings.addAll(lake.get().copy(this::isBuilt, progress));
         continue;
       }
-      List<TopicPartition> copies =
-          topics.create(history.getValue(), HistoryCopy.PARTITIONS, StreamsSettings.KEPT);
+
       if (SharedCopy.isDone(topics, copies) || isBuilt()) {
         continue;
       }
@@ -155,10 +132,9 @@ record SignalSetup(SignalNames names, SignalPlan plan, ReplayerContext context, 
     return warnings;
   }
 
-  private Optional<LakeHistory> lake(String events, String copies) {
-    return plan.spec().sources().stream()
-        .filter(source -> source.s3().isPresent() && names.events(source, Map.of()).equals(events))
-        .findFirst()
+  private Optional<LakeHistory> lake(String events, List<TopicPartition> copies) {
+    return names
+        .lake(plan.spec(), events)
         .map(
             source ->
                 new LakeHistory(
@@ -167,8 +143,7 @@ record SignalSetup(SignalNames names, SignalPlan plan, ReplayerContext context, 
                     context.secrets(),
                     source,
                     gap(source, events),
-                    copies,
-                    plan.spec().partitions()));
+                    copies));
   }
 
   private HistoryGap gap(EventSource source, String events) {
@@ -185,7 +160,7 @@ record SignalSetup(SignalNames names, SignalPlan plan, ReplayerContext context, 
    */
   void inherit(int from, OffsetBackup backup, ForgottenUsers forgotten, LongConsumer copied)
       throws InterruptedException {
-    List<TopicPartition> work = topics.create(names.inheritance(), 1, Map.of());
+    List<TopicPartition> work = Topics.partitions(names.inheritance(), 1);
     // The other two conditions outlast the offset that records the end of the copy.
     if (SharedCopy.isDone(topics, work) || !backup.isEmpty(names.application()) || isBuilt()) {
       return;

@@ -41,7 +41,7 @@ final class HistoryCopyTest {
     try (var broker = EmbeddedKafka.start(folder.resolve("kafka"));
         Topics topics = new KafkaClients(broker.bootstrapServers()).topics("test")) {
       var kafka = new KafkaClients(broker.bootstrapServers());
-      List<TopicPartition> partitions = topics.create(TOPIC, HistoryCopy.PARTITIONS, Map.of());
+      List<TopicPartition> partitions = topics.create(TOPIC, 4, Map.of());
       LongConsumer stopWithinAFile =
           copied -> {
             if (copied >= 5_000) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.definitions.CopiedTopic;
 import io.byssus.definitions.yaml.Definitions;
+import io.byssus.engine.streams.StreamsSettings;
 import io.byssus.files.DataFile;
 import io.byssus.files.FileStore;
 import io.byssus.kafka.EmbeddedKafka;
@@ -104,8 +105,7 @@ final class LakeHistoryTest {
             Map.of("id", S3Process.ACCESS_KEY, "key", secret)::get,
             Definitions.readStored(yaml, SignalSpec.KIND).sources().get(0),
             new HistoryGap(topics, "events", Optional.empty(), Optional.empty(), Clock.systemUTC()),
-            name,
-            4)
+            topics.create(name, 4, StreamsSettings.KEPT))
         .copy(() -> false, progress::add);
   }
 

@@ -5,13 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.definitions.DefinitionName;
 import io.byssus.engine.OffsetBackup;
+import io.byssus.expressions.JsonValues;
 import io.byssus.kafka.EmbeddedKafka;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
+import io.byssus.signals.topology.Retraction;
+import io.byssus.tables.plan.GenerationPlan;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.Producer;
@@ -39,7 +43,7 @@ final class NeededOffsetsTest {
   private static Topics topics;
   private static Producer<byte[], byte[]> producer;
 
-  private final NeededOffsets generation = new NeededOffsets(topics, kafka, NAMES);
+  private final NeededOffsets generation = new NeededOffsets(topics, kafka, NAMES, Map.of());
 
   @BeforeAll
   static void start() throws Exception {
@@ -74,7 +78,11 @@ final class NeededOffsetsTest {
 
   /** As the next generation finds it, which shares no memory with the serving one. */
   private static boolean isLost(String topic, long keptMs) {
-    return new NeededOffsets(topics, kafka, NAMES).areDeleted(topic, keptMs, true);
+    return isLost(topic, keptMs, Map.of());
+  }
+
+  private static boolean isLost(String topic, long keptMs, Map<String, List<Long>> starts) {
+    return new NeededOffsets(topics, kafka, NAMES, starts).areDeleted(topic, keptMs, true);
   }
 
   @Test
@@ -110,12 +118,17 @@ final class NeededOffsetsTest {
     TopicPartition partition = create("late", 1).get(0);
     send(partition, NOW, NOW);
     deleteBefore(partition, 1);
-    generation.recordStart("late", () -> true);
-    assertFalse(isLost("late", FOREVER));
-
+    var planned =
+        new SignalDecisions(
+            Retraction.NONE,
+            Inheritance.NONE,
+            false,
+            NeededOffsets.starts(topics, List.of("late")));
+    Map<String, Object> stored = JsonValues.readObject(JsonValues.write(planned.toJson()));
+    var starts = SignalDecisions.of(GenerationPlan.of(Optional.empty(), stored)).starts();
+    assertFalse(isLost("late", FOREVER, starts));
     deleteBefore(partition, 2);
-    generation.recordStart("late", () -> false);
-    assertTrue(isLost("late", FOREVER));
+    assertTrue(isLost("late", FOREVER, starts));
   }
 
   @Test

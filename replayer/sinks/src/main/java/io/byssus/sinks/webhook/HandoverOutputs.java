@@ -9,7 +9,7 @@ import io.byssus.sinks.delivery.HandoverPlanner.Shape;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.cuts.CutInput;
-import io.byssus.tables.flow.SourceBarrier;
+import io.byssus.tables.flow.SourceCatchUp;
 import io.byssus.tables.flow.TableTails;
 import io.byssus.tables.origin.Origin;
 import java.time.Clock;
@@ -84,10 +84,10 @@ final class HandoverOutputs implements HandoverPlanner.Outputs, AutoCloseable {
   public HandoverPlanner.Progress clock(int generation) {
     close();
     boolean isNew = generation == to.sink().number();
-    List<SourceBarrier> sources =
+    List<SourceCatchUp> sources =
         (isNew ? to.sourcesNotIn(from) : from.sourcesNotIn(to))
             .entrySet().stream()
-                .map(source -> new SourceBarrier(source.getKey(), source.getValue(), context))
+                .map(source -> new SourceCatchUp(source.getKey(), source.getValue(), context))
                 .toList();
     if (!isNew && oldStartMs == 0) {
       oldStartMs = time.millis() + (inputsDiffer() ? INPUT_SKEW.toMillis() : 0);

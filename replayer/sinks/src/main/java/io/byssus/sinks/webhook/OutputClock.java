@@ -3,7 +3,7 @@ package io.byssus.sinks.webhook;
 import io.byssus.sinks.delivery.HandoverPlanner;
 import io.byssus.sinks.delivery.HandoverPlanner.Obstacle;
 import io.byssus.tables.flow.FlowBarrier;
-import io.byssus.tables.flow.SourceBarrier;
+import io.byssus.tables.flow.SourceCatchUp;
 import io.byssus.tables.flow.TableTails;
 import java.util.List;
 import java.util.Optional;
@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * reflects its input, sweeps and expiries. For one thread.
  */
 final class OutputClock implements HandoverPlanner.Progress, AutoCloseable {
-  private final List<SourceBarrier> sources;
+  private final List<SourceCatchUp> sources;
   private final Supplier<Optional<FlowBarrier>> barriers;
   private final TableTails tails;
 
@@ -31,7 +31,7 @@ final class OutputClock implements HandoverPlanner.Progress, AutoCloseable {
    * @param barriers starts a barrier; empty if it cannot start yet
    */
   OutputClock(
-      List<SourceBarrier> sources, Supplier<Optional<FlowBarrier>> barriers, TableTails tails) {
+      List<SourceCatchUp> sources, Supplier<Optional<FlowBarrier>> barriers, TableTails tails) {
     this.sources = List.copyOf(sources);
     this.barriers = barriers;
     this.tails = tails;
@@ -40,7 +40,7 @@ final class OutputClock implements HandoverPlanner.Progress, AutoCloseable {
   @Override
   public boolean getAsBoolean() {
     if (!sourcesPassed) {
-      sources.forEach(SourceBarrier::step);
+      sources.forEach(SourceCatchUp::step);
       sourcesPassed = pending().findAny().isEmpty();
       flow = sourcesPassed ? Optional.empty() : flow;
     }
@@ -51,7 +51,7 @@ final class OutputClock implements HandoverPlanner.Progress, AutoCloseable {
     return sourcesPassed && flowPassed;
   }
 
-  private Stream<SourceBarrier> pending() {
+  private Stream<SourceCatchUp> pending() {
     return sources.stream().filter(source -> !source.isOver());
   }
 
@@ -73,7 +73,7 @@ final class OutputClock implements HandoverPlanner.Progress, AutoCloseable {
     if (!flowPassed) {
       return Obstacle.BACKLOG;
     }
-    return pending().allMatch(SourceBarrier::isStopped) ? Obstacle.STOPPED_SOURCE : Obstacle.SOURCE;
+    return pending().allMatch(SourceCatchUp::isStopped) ? Obstacle.STOPPED_SOURCE : Obstacle.SOURCE;
   }
 
   @Override
@@ -82,7 +82,7 @@ final class OutputClock implements HandoverPlanner.Progress, AutoCloseable {
       return 0;
     }
     return Stream.concat(
-            pending().map(SourceBarrier::completeUntilMs),
+            pending().map(SourceCatchUp::completeUntilMs),
             tails.firstUnreadMs(flow.get().stages()).stream())
         .min(Long::compare)
         .orElse(0L);
@@ -90,6 +90,6 @@ final class OutputClock implements HandoverPlanner.Progress, AutoCloseable {
 
   @Override
   public void close() {
-    sources.forEach(SourceBarrier::close);
+    sources.forEach(SourceCatchUp::close);
   }
 }

@@ -4,8 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.protobuf.ByteString;
-import io.byssus.client.AlreadyExistsException;
-import io.byssus.client.ByssusClient;
 import io.byssus.client.Condition;
 import io.byssus.client.Key;
 import io.byssus.client.Namespace;
@@ -13,7 +11,6 @@ import io.byssus.client.Scan;
 import io.byssus.client.StoredRecord;
 import io.byssus.client.WriteBatch;
 import io.byssus.client.WriteOptions;
-import io.byssus.client.admin.NamespaceSettings;
 import io.byssus.sinks.delivery.Delivery;
 import io.byssus.sinks.delivery.Outcome;
 import java.util.ArrayList;
@@ -31,14 +28,6 @@ record ResponseCache(Namespace namespace, String url) implements DeliveryStore {
       WriteOptions.defaults().withCondition(Condition.absent());
 
   private record Entry(ByteString sortKey, long version) {}
-
-  static void create(ByssusClient client, String name) {
-    try {
-      client.admin().createNamespace(NamespaceSettings.of(name));
-    } catch (AlreadyExistsException e) {
-      // Another replayer or an earlier generation created it.
-    }
-  }
 
   @Override
   public CompletableFuture<Outcome> lookUp(Delivery delivery) {

@@ -9,7 +9,6 @@ import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.TopicClock.Deferred;
 import io.byssus.tables.TopicClock.Stage;
-import io.byssus.tables.flow.DueTimes;
 import io.byssus.tables.flow.FlowBarrier;
 import io.byssus.tables.flow.FlowContext;
 import io.byssus.tables.flow.TableFlow;
@@ -89,7 +88,7 @@ final class TrackerOutputs {
   Optional<FlowBarrier> barrier(int number, boolean withTimers) {
     TableGeneration generation = fetch(number);
     Stage tracker = stage(names, generation, topics);
-    if (tracker.partitions().isEmpty() || !DueTimes.exist(tracker.group(), topics)) {
+    if (tracker.partitions().isEmpty()) {
       return Optional.empty();
     }
     var flow = FlowContext.of(context, topics);

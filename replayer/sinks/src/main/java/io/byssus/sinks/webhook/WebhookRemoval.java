@@ -2,7 +2,6 @@ package io.byssus.sinks.webhook;
 
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
-import io.byssus.engine.GenerationRemoval;
 import io.byssus.engine.OffsetBackup;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.sinks.delivery.Cursor;
@@ -47,11 +46,10 @@ final class WebhookRemoval {
         }
       }
     }
-    for (int series : unused) {
-      GenerationRemoval.remove(context, names.sender(series), List.of(names.namespace(series)));
-    }
-    GenerationRemoval.remove(
-        context, names.application(number), List.of(names.resultNamespace(number)));
+    // Both modes have the same names, and a series can be of either.
+    var resources = new WebhookResources(names, false);
+    unused.forEach(series -> resources.series(series).remove(context));
+    resources.generation(number, List.of()).remove(context);
   }
 
   private static void requireHandedOver(

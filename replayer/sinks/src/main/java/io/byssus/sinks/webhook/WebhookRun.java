@@ -8,7 +8,6 @@ import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.definitions.family.WorkTopics;
 import io.byssus.engine.OffsetBackup;
 import io.byssus.engine.PlanAgreement;
-import io.byssus.engine.feed.NamespaceTarget;
 import io.byssus.engine.feed.ResultSink;
 import io.byssus.engine.feed.ResultTopics;
 import io.byssus.engine.tracking.TrackerPlan;
@@ -27,9 +26,7 @@ import io.byssus.sinks.delivery.DeliveryQueue;
 import io.byssus.sinks.delivery.ReceiverState;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableInput;
-import io.byssus.tables.TopicClock.Stage;
 import io.byssus.tables.flow.FlowContext;
-import io.byssus.tables.flow.GenerationFlow;
 import io.byssus.tables.plan.GenerationPlan;
 import io.byssus.tables.plan.InputTypes;
 import io.byssus.tables.types.ReleasedValues;
@@ -51,8 +48,6 @@ public final class WebhookRun implements GenerationRun {
   private static final Clock CLOCK = Clock.systemUTC();
   private static final Duration WAITING = Duration.ofMillis(200);
   private static final Duration IDLE = Duration.ofMillis(500);
-  private static final Map<String, String> REPLAY_SETTINGS =
-      Map.of("cleanup.policy", "delete", "retention.ms", "" + Duration.ofDays(7).toMillis());
 
   private final int number;
   private final WebhookSpec spec;
@@ -65,6 +60,7 @@ public final class WebhookRun implements GenerationRun {
   private final boolean roundsTotals;
   private final WebhookSecrets secrets;
   private final WebhookMeters meters;
+  private final TrackerPlan tracked;
   private final TrackerRun tracker;
   private final Optional<ResultSink> results;
   private final ServiceLoop loop;
@@ -108,17 +104,16 @@ public final class WebhookRun implements GenerationRun {
         new HandoverRun(number, spec, context, loop, () -> state == GenerationState.SERVING);
     this.meters =
         new WebhookMeters(context.metrics(), names.sink(), number, this::status, this::lag);
-    this.tracker =
-        TrackerRun.start(
-            new TrackerPlan(
-                names.tracker(number),
-                input,
-                sink.derived().isPresent(),
-                names.changes(number),
-                OptionalInt.of(WebhookNames.PARTITIONS),
-                ResultTopics.SETTINGS,
-                format),
-            context);
+    this.tracked =
+        new TrackerPlan(
+            names.tracker(number),
+            input,
+            sink.derived().isPresent(),
+            names.changes(number),
+            OptionalInt.of(WebhookNames.PARTITIONS),
+            ResultTopics.SETTINGS,
+            format);
+    this.tracker = TrackerRun.start(tracked, context);
     this.results = spec.store() ? Optional.of(serveResults()) : Optional.empty();
   }
 
@@ -128,28 +123,6 @@ public final class WebhookRun implements GenerationRun {
     var run = new WebhookRun(generation, context);
     run.loop.start();
     return run;
-  }
-
-  /**
-   * A notifying generation's stages end at its tracker: its sender commits cursors, not offsets.
-   */
-  static GenerationFlow flow(TableGeneration sink, WebhookSpec spec, FlowContext context) {
-    var names = new WebhookNames(context.clusterName(), sink.definition().name());
-    var defined = (SinkSpec) sink.spec();
-    var tables = GenerationFlow.using(defined.inputTables(), spec.columns(defined));
-    Stage tracker = TrackerOutputs.stage(names, sink, context.topics());
-    if (!spec.store()) {
-      return new GenerationFlow(
-          tables, List.of(tracker), List.of(), SenderProgress.delivery(names, sink, context));
-    }
-    int number = sink.number();
-    String results = names.results().topic(names.cluster(), number);
-    return new GenerationFlow(
-        tables,
-        List.of(tracker, new Stage(names.caller(number), names.changePartitions(number))),
-        List.of(
-            new Stage(
-                names.application(number), Topics.partitions(results, WebhookNames.PARTITIONS))));
   }
 
   private ResultSink serveResults() {
@@ -186,13 +159,11 @@ public final class WebhookRun implements GenerationRun {
         planned = outputs.series(number);
       }
       int series = planned.get();
-      if (spec.store()) {
-        ResponseCache.create(context.client(), names.namespace(series));
-        String topic = names.results().topic(names.cluster(), number);
-        topics.create(topic, WebhookNames.PARTITIONS, ResultTopics.SETTINGS);
-      } else {
-        NamespaceTarget.create(context.client(), names.namespace(series));
-      }
+      var resources = new WebhookResources(names, spec.store());
+      resources.series(series).create(topics, context.client());
+      resources
+          .generation(number, tracked.topics(WebhookNames.PARTITIONS))
+          .create(topics, context.client());
       String group = spec.store() ? names.caller(number) : names.sender(series);
       OffsetBackup backup =
           offsets.orElseGet(() -> new OffsetBackup(context.kafka(), names.cluster(), group));
@@ -210,7 +181,7 @@ public final class WebhookRun implements GenerationRun {
           stopSender();
         } else if (sender.isEmpty()) {
           var plan = new SenderPlan(names, number, series, spec, input, first(series, loadEnds));
-          topics.create(plan.replays(), WebhookNames.PARTITIONS, REPLAY_SETTINGS);
+
           var created = new SenderLoop(plan, backup, meters, this::defersCalls, context, CLOCK);
           sender = Optional.of(created.start());
         } else {

@@ -181,7 +181,7 @@ public record WebhookSpec(
   @Override
   public GenerationFlow flow(
       TableGeneration sink, Predicate<TableName> tables, FlowContext context) {
-    return WebhookRun.flow(sink, this, context);
+    return WebhookResources.flow(sink, this, context);
   }
 
   /** How the body's expressions use the row. */

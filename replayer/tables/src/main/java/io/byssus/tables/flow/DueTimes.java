@@ -44,11 +44,6 @@ public final class DueTimes {
     return new TopicSpec(topic(application), 1, SETTINGS);
   }
 
-  /** Whether a tracker has created its topics, of which this is the last. */
-  public static boolean exist(String application, Topics topics) {
-    return topics.describe(topic(application)).isPresent();
-  }
-
   /** Asks the reader of a partition to report once it has done the work that is due at a time. */
   public static ProducerRecord<byte[], byte[]> probe(TopicPartition to, long timeMs) {
     // With the key of a control record, a probe does not count as a sign of processed events.
@@ -86,7 +81,7 @@ public final class DueTimes {
 
   /** Reads the times that were written since the last call, and waits for open transactions. */
   void update(String application, Topics topics, KafkaClients kafka) {
-    if (offset == 0 && !exist(application, topics)) {
+    if (offset == 0 && topics.describe(topic(application)).isEmpty()) {
       return;
     }
     var partition = new TopicPartition(topic(application), 0);

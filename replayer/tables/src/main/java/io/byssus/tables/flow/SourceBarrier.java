@@ -1,219 +1,146 @@
 package io.byssus.tables.flow;
 
-import io.byssus.client.definitions.GenerationDescription;
-import io.byssus.client.definitions.PartDescription;
-import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.definitions.DefinitionName;
 import io.byssus.keys.TableName;
+import io.byssus.model.ByssusException;
+import io.byssus.model.ErrorCode;
+import io.byssus.model.ResultConditions;
+import io.byssus.proto.kv.v1.ResultCondition.Code;
+import io.byssus.runtime.FreshnessReports;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
-import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.ColumnUse;
-import io.byssus.tables.ControlRecords;
 import io.byssus.tables.Probe;
-import io.byssus.tables.ProbeSender;
-import io.byssus.tables.SnapshotRequest;
-import io.byssus.tables.SnapshotRequests;
-import io.byssus.tables.TableGeneration;
-import io.byssus.tables.TableInput;
 import java.time.Duration;
-import java.util.Arrays;
-import java.util.HashSet;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
-import java.util.function.Supplier;
-import java.util.stream.Collectors;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.consumer.CloseOptions;
-import org.apache.kafka.clients.consumer.Consumer;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.InterruptException;
 
 /**
- * Passes once a generation of a change source has captured all commits before the first {@link
- * #step}. Its topics cannot show that, because a stopped source has no lag. For one thread.
+ * Passes for a change source once that has captured all commits before {@link #start}. Its topics
+ * cannot show that, because a stopped source has no lag, so this sends a {@link Probe} and reads
+ * the response. Callers supply the time limit. Not thread-safe.
  */
 public final class SourceBarrier implements AutoCloseable {
-  private static final Duration POLL = Duration.ofMillis(50);
-  private static final String CLIENT_ID = "byssus-source-wait";
+  /**
+   * A new capture task reads only later probes, and a repetition makes capture report its state.
+   */
+  private static final long REPEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  private final KafkaClients kafka;
-  private final ChangeTopics names;
-  private final Set<TableName> tables;
-  private final boolean hasCommits;
-  private final Supplier<Optional<GenerationDescription>> description;
-  private final Topics topics;
-  private final String watermark = UUID.randomUUID().toString();
-  private final Set<TopicPartition> unmarked = new HashSet<>();
-  private Producer<byte[], byte[]> producer;
-  private ProbeSender probes;
-  private Consumer<byte[], byte[]> watermarks;
-  private boolean responded;
-  private long captured;
+  private static final String SILENT = "it has not responded";
+
+  private final Producer<byte[], byte[]> producer;
+  private final KafkaConsumer<byte[], byte[]> responses;
+  private final Map<ChangeTopics, Open> open = new HashMap<>();
+
+  private static final class Open {
+    final Probe probe;
+    long sendAt = System.nanoTime();
+    String heldBy = SILENT;
+    Code hold = Code.BEHIND;
+
+    Open(Probe probe) {
+      this.probe = probe;
+    }
+  }
 
   /**
-   * Creates a barrier that also reports the source's progress. Does not connect yet.
+   * Creates a barrier. The caller closes {@code topics} and {@code producer}.
    *
-   * @param tables also waits for the snapshots that these tables need
+   * @throws ByssusException LOG_UNAVAILABLE if a source has never started
    */
-  public SourceBarrier(TableGeneration source, Set<TableName> tables, ReplayerContext context) {
-    this(
-        context.kafka(),
-        TableInput.topics(context.clusterName(), source.definition(), source.number()),
-        tables,
-        ((ChangeSourceSpec) source.spec()).origin().hasCommits(),
-        () -> describe(source, context));
-  }
-
-  /** Creates a barrier that awaits no snapshot. */
-  public SourceBarrier(KafkaClients kafka, ChangeTopics names) {
-    this(kafka, names, Set.of(), true, Optional::empty);
-  }
-
-  private SourceBarrier(
+  public SourceBarrier(
+      Collection<ChangeTopics> sources,
       KafkaClients kafka,
-      ChangeTopics names,
-      Set<TableName> tables,
-      boolean hasCommits,
-      Supplier<Optional<GenerationDescription>> description) {
-    this.kafka = kafka;
-    this.names = names;
-    this.tables = Set.copyOf(tables);
-    this.hasCommits = hasCommits;
-    this.description = description;
-    this.topics = kafka.topics(names.cluster());
-  }
-
-  /** Returns whether the wait is over. Blocks only briefly. */
-  public boolean step() {
-    if (!responded && probe()) {
-      responded = true;
-      if (!hasCommits) {
-        requestWatermarks();
+      Topics topics,
+      Producer<byte[], byte[]> producer) {
+    this.producer = producer;
+    List<TopicPartition> partitions = new ArrayList<>();
+    for (ChangeTopics source : sources) {
+      // A producer would let the broker create the topic, with the broker's settings.
+      if (topics.describe(source.probes()).isEmpty()) {
+        throw new ByssusException(ErrorCode.LOG_UNAVAILABLE, held(source, "it has not started"));
       }
+      partitions.add(new TopicPartition(source.positions(), 0));
     }
-    if (!unmarked.isEmpty()) {
-      byte[] value = ControlRecords.watermark(watermark);
-      for (ConsumerRecord<byte[], byte[]> record : watermarks.poll(POLL)) {
-        if (Arrays.equals(record.value(), value)) {
-          unmarked.remove(new TopicPartition(record.topic(), record.partition()));
-        }
-      }
-    }
-    return isOver();
+    Map<TopicPartition, Long> ends = topics.ends(partitions);
+    responses = kafka.consumer("byssus-probes-" + UUID.randomUUID(), Map.of());
+    responses.assign(partitions);
+    ends.forEach(responses::seek);
   }
 
-  private boolean probe() {
-    if (probes == null) {
-      if (topics.describe(names.probes()).isEmpty()) {
-        return false;
-      }
-      producer = kafka.producer(CLIENT_ID, Map.of());
-      probes = new ProbeSender(List.of(names), kafka, topics, producer);
-      probes.start(
-          names,
-          tables.stream().collect(Collectors.toMap(t -> t, t -> ColumnUse.WHOLE_ROWS)),
-          true);
-    }
-    if (!probes.poll(POLL).isEmpty()) {
-      return true;
-    }
-    if (isHeldBy(Probe.BEHIND)) {
-      captured =
-          description.get().stream()
-              .flatMap(generation -> generation.parts().stream())
-              .mapToLong(PartDescription::records)
-              .sum();
-    }
-    return false;
+  /** Replaces a source's probe. The next {@link #poll} sends it. */
+  public void start(ChangeTopics source, Map<TableName, ColumnUse> tables, boolean passive) {
+    List<Probe.Table> all =
+        tables.entrySet().stream().map(t -> new Probe.Table(t.getKey(), t.getValue())).toList();
+    open.put(source, new Open(new Probe(UUID.randomUUID().toString(), all, passive)));
   }
 
-  /** Without a single log, a probe proves only that the source runs. */
-  private void requestWatermarks() {
-    List<TableName> existing =
-        tables.stream().filter(table -> topics.describe(names.topic(table)).isPresent()).toList();
-    if (existing.isEmpty()) {
-      return;
+  /** Returns the responses to the probes that have become complete. */
+  public Map<ChangeTopics, Probe.Response> poll(Duration timeout) {
+    open.forEach(this::sendIfDue);
+    Map<ChangeTopics, Probe.Response> complete = new HashMap<>();
+    for (Probe.Response response : Probe.decode(responses.poll(timeout), Probe.Response.class)) {
+      open.forEach(
+          (source, one) -> {
+            if (one.probe.id().equals(response.id())) {
+              one.heldBy = response.heldBy();
+              one.hold = response.hold();
+              if (one.heldBy.isEmpty()) {
+                complete.put(source, response);
+              }
+            }
+          });
     }
-    // One transaction writes a watermark to all partitions.
-    existing.forEach(table -> unmarked.add(new TopicPartition(names.topic(table), 0)));
-    watermarks = kafka.consumer(CLIENT_ID, Map.of());
-    watermarks.assign(unmarked);
-    topics.ends(unmarked).forEach(watermarks::seek);
-    try {
-      new SnapshotRequests(kafka)
-          .add(
-              names,
-              existing.stream().map(t -> SnapshotRequest.ofWatermark(t, watermark)).toList());
-    } catch (InterruptedException e) {
-      throw new InterruptException(e);
+    open.keySet().removeAll(complete.keySet());
+    return complete;
+  }
+
+  private void sendIfDue(ChangeTopics source, Open one) {
+    if (System.nanoTime() - one.sendAt >= 0) {
+      Topics.get(producer.send(one.probe.record(source)), "write to topic " + source.probes());
+      one.sendAt = System.nanoTime() + REPEAT_NANOS;
     }
   }
 
-  /** The result of the last {@link #step}. */
-  public boolean isOver() {
-    return responded && unmarked.isEmpty();
+  /** Describes why a source's probe is incomplete; empty if it has none. */
+  public Optional<String> heldBy(ChangeTopics source) {
+    return Optional.ofNullable(open.get(source)).map(one -> held(source, one.heldBy));
   }
 
-  /** Whether the last {@link #step} found no topics, as of a deleted generation. */
-  public boolean isAbsent() {
-    return probes == null;
+  /**
+   * Fails if a source has responded with a hold that needs an operator.
+   *
+   * @throws HeldException with that hold
+   */
+  public void checkHolds() {
+    open.forEach(
+        (source, one) -> {
+          if (ResultConditions.needsOperator(one.hold)) {
+            throw new HeldException(
+                new DefinitionName(ChangeTopics.SOURCE_KIND, source.source()),
+                FreshnessReports.obstacle(
+                    one.hold, ChangeTopics.SOURCE_KIND, source.source(), one.heldBy));
+          }
+        });
   }
 
-  /** Whether the source has not responded, or has reported that it cannot continue. */
-  public boolean isStopped() {
-    return !responded && !isHeldBy(Probe.BEHIND) && !isHeldBy(Probe.REREADING);
-  }
-
-  private boolean isHeldBy(String reason) {
-    return probes != null && probes.heldBy(names).filter(why -> why.contains(reason)).isPresent();
-  }
-
-  /** Increases while the source catches up with its database's log. */
-  public long captured() {
-    return captured;
-  }
-
-  /** The source's topics have all changes that were committed before this time. */
-  public long completeUntilMs() {
-    List<TopicPartition> partitions =
-        topics.names().stream()
-            .filter(topic -> names.table(topic).isPresent())
-            .flatMap(topic -> topics.partitions(topic).stream())
-            .toList();
-    return new TableTails(topics, kafka)
-        .lastCommitMs(partitions)
-        .or(() -> description.get().map(generation -> generation.applied().toEpochMilli()))
-        .orElse(0L);
-  }
-
-  private static Optional<GenerationDescription> describe(
-      TableGeneration source, ReplayerContext context) {
-    return context
-        .client()
-        .definitions()
-        .get(source.definition().kind(), source.definition().name())
-        .generations()
-        .stream()
-        .filter(generation -> generation.number() == source.number())
-        .findFirst();
+  private static String held(ChangeTopics source, String reason) {
+    return FreshnessReports.obstacle(ChangeTopics.SOURCE_KIND, source.source(), reason);
   }
 
   @Override
   public void close() {
-    topics.close();
-    if (probes != null) {
-      probes.close();
-    }
-    if (producer != null) {
-      producer.close(Duration.ZERO);
-    }
-    if (watermarks != null) {
-      watermarks.close(CloseOptions.timeout(Duration.ZERO));
-    }
+    responses.close(CloseOptions.timeout(Duration.ZERO));
   }
 }

@@ -5,11 +5,9 @@ import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.Families;
 import io.byssus.keys.TableName;
 import io.byssus.model.ByssusException;
-import io.byssus.proto.kv.v1.ResultCondition;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.ColumnUse;
-import io.byssus.tables.ProbeSender;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.TopicClock.Stage;
@@ -59,18 +57,6 @@ public final class TableFlow {
     /** Whether it captures a SQL database. */
     public boolean hasCommits() {
       return ((ChangeSourceSpec) generation.spec()).origin().hasCommits();
-    }
-
-    /**
-     * Fails if capture's response to the probe of this root has a hold that needs an operator.
-     *
-     * @throws HeldException with that hold
-     */
-    public void checkHold(ProbeSender probes) {
-      Optional<ResultCondition> hold = probes.hold(topics);
-      if (hold.isPresent()) {
-        throw new HeldException(generation.definition(), hold.get());
-      }
     }
   }
 

@@ -3,7 +3,7 @@ package io.byssus.tables.subscriptions;
 import io.byssus.clustermap.health.SkippedChanges;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.tables.ChangeTopics;
-import io.byssus.tables.flow.SourceBarrier;
+import io.byssus.tables.flow.SourceCatchUp;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -18,7 +18,7 @@ final class ReplacedSource implements AutoCloseable {
   private final KafkaClients kafka;
   private final ChangeTopics names;
   private final Duration timeout;
-  private SourceBarrier barrier;
+  private SourceCatchUp barrier;
   private long activeAt;
   private long lastCommitMs;
   private boolean over;
@@ -43,7 +43,7 @@ final class ReplacedSource implements AutoCloseable {
       return true;
     }
     if (barrier == null) {
-      barrier = new SourceBarrier(kafka, names);
+      barrier = new SourceCatchUp(kafka, names);
       activeAt = System.nanoTime();
     }
     boolean complete = barrier.step();

@@ -5,9 +5,9 @@ import io.byssus.tables.flow.FlowContext;
 import io.byssus.tables.flow.GenerationFlow;
 import io.byssus.tables.plan.GenerationPlan;
 import io.byssus.views.spec.ViewNames;
+import io.byssus.views.spec.ViewResources;
 import io.byssus.views.spec.ViewSource;
 import io.byssus.views.spec.ViewSpec;
-import io.byssus.views.spec.ViewStages;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -50,7 +50,7 @@ public record ViewFlow(ViewSpec spec, ViewLayout layout, List<ViewSource> source
     return new GenerationFlow(
         sources.stream()
             .collect(Collectors.toMap(ViewSource::input, new UsedColumns(spec, layout)::of)),
-        ViewStages.computing(spec, sources, sources, find),
-        ViewStages.readable(spec, sources.get(0).view(), find));
+        ViewResources.computing(spec, sources, sources, find),
+        ViewResources.readable(spec, sources.get(0).view(), find));
   }
 }

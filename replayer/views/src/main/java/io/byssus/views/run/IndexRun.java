@@ -31,7 +31,7 @@ final class IndexRun implements AutoCloseable {
   private volatile List<String> warnings = List.of();
 
   /**
-   * Starts it; returns at once. The indexes' namespace must exist before the documents' topic does.
+   * Starts it; returns at once.
    *
    * @param building whether the generation is incomplete
    */

@@ -5,16 +5,12 @@ import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.definitions.family.WorkTopics;
-import io.byssus.engine.OffsetBackup;
-import io.byssus.engine.feed.ResultTopics;
 import io.byssus.keys.TableName;
 import io.byssus.proto.definitions.v1.Guarantee;
-import io.byssus.runtime.kafka.TopicSpec;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ColumnUse;
 import io.byssus.tables.cuts.CutInput;
 import io.byssus.tables.cuts.CutInputs;
-import io.byssus.tables.cuts.Mark;
 import io.byssus.tables.flow.FlowContext;
 import io.byssus.tables.flow.GenerationFlow;
 import io.byssus.tables.plan.Atomicity;
@@ -24,11 +20,10 @@ import io.byssus.views.pipeline.UsedColumns;
 import io.byssus.views.pipeline.ViewFlow;
 import io.byssus.views.pipeline.ViewPlan;
 import io.byssus.views.spec.ViewNames;
+import io.byssus.views.spec.ViewResources;
 import io.byssus.views.spec.ViewSource;
 import io.byssus.views.spec.ViewSpec;
-import io.byssus.views.spec.ViewStages;
 import io.byssus.views.spec.ViewTable;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -36,7 +31,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.apache.kafka.common.TopicPartition;
 
 /**
  * What a generation of a view reads.
@@ -85,7 +79,7 @@ public record ViewInputs(ViewNames names, ViewSpec spec, ViewPlan plan, List<Vie
 
   /** The topics of all stages. */
   WorkTopics workTopics() {
-    return GenerationFlow.workTopics(find -> ViewStages.of(spec, sources, sources, find));
+    return GenerationFlow.workTopics(find -> ViewResources.stages(spec, sources, sources, find));
   }
 
   UsedColumns columns() {
@@ -135,25 +129,5 @@ public record ViewInputs(ViewNames names, ViewSpec spec, ViewPlan plan, List<Vie
       }
     }
     return numbers;
-  }
-
-  /**
-   * Creates the generation's topics, and returns the partitions of its documents. The topic for
-   * dead letters is created with the first one.
-   */
-  List<TopicPartition> createTopics(Topics topics) {
-    String documents = names.topics().topic(names.documents());
-    List<TopicSpec> wanted = new ArrayList<>();
-    if (hasMarks()) {
-      wanted.add(Mark.topic(names.topics()));
-    }
-    wanted.add(OffsetBackup.topic(names.application()));
-    if (spec.hasPages()) {
-      String pages = names.topics().topic(names.pages());
-      wanted.add(new TopicSpec(pages, partitions(), ResultTopics.SETTINGS));
-    }
-    wanted.add(new TopicSpec(names.notifications(), partitions(), ResultTopics.SETTINGS));
-    wanted.add(new TopicSpec(documents, partitions(), ResultTopics.SETTINGS));
-    return topics.create(wanted).get(documents);
   }
 }

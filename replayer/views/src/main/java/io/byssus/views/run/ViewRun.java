@@ -6,9 +6,7 @@ import io.byssus.definitions.family.NextWork;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.definitions.family.WorkTopics;
-import io.byssus.engine.GenerationRemoval;
 import io.byssus.engine.PlanAgreement;
-import io.byssus.engine.feed.NamespaceTarget;
 import io.byssus.engine.feed.ResultSink;
 import io.byssus.engine.feed.ResultTopics;
 import io.byssus.engine.streams.StreamsLoop;
@@ -35,6 +33,7 @@ import io.byssus.views.pipeline.ViewFlow;
 import io.byssus.views.plan.ViewPlanner;
 import io.byssus.views.plan.ViewProblems;
 import io.byssus.views.spec.ViewNames;
+import io.byssus.views.spec.ViewResources;
 import io.byssus.views.spec.ViewSource;
 import io.byssus.views.spec.ViewSpec;
 import io.byssus.views.spec.ViewTable;
@@ -121,11 +120,8 @@ public final class ViewRun implements GenerationRun {
 
   /** Removes the generation's topics, groups and namespaces. */
   public static void remove(RunnableGeneration generation, ReplayerContext context) {
-    ViewNames names = ViewInputs.names(generation, context);
-    GenerationRemoval.remove(
-        context,
-        names.application(),
-        List.of(names.documentNamespace(), names.rowNamespace(), names.indexNamespace()));
+    ViewResources.of(ViewInputs.names(generation, context), (ViewSpec) generation.spec(), false)
+        .remove(context);
   }
 
   private void registerMeters() {
@@ -218,13 +214,16 @@ public final class ViewRun implements GenerationRun {
         ViewInputs.of(
             ViewFlow.of(
                 flows.generation(generation.definition(), generation.number()), agreed, flows));
-    NamespaceTarget.create(context.client(), names.rowNamespace());
+    List<TopicPartition> results =
+        ViewResources.of(names, spec, inputs.hasMarks())
+            .create(topics, context.client())
+            .get(names.topics().topic(names.documents()));
     if (!spec.indexes().isEmpty() && indexes.isEmpty()) {
-      NamespaceTarget.create(context.client(), names.indexNamespace());
+
       var plan = new IndexPlan(spec.indexes(), agreed.types().map(StoredTypes::results));
       indexes = Optional.of(new IndexRun(names, plan, context, () -> !isServed()));
     }
-    List<TopicPartition> results = inputs.createTopics(topics);
+
     ViewTasks running = new ViewTasks(inputs, databases, topics, context, () -> !isServed());
     tasks = Optional.of(running);
     running.onMirrored(loop::wakeUp);

@@ -3,9 +3,9 @@ package io.byssus.views.service;
 import io.byssus.model.ResultConditions;
 import io.byssus.proto.kv.v1.ResultCondition.Code;
 import io.byssus.runtime.FreshnessReports;
-import io.byssus.tables.ProbeSender;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.flow.FlowContext;
+import io.byssus.tables.flow.SourceBarrier;
 import io.byssus.tables.flow.StopCheck;
 import io.byssus.tables.flow.TableFlow;
 import java.time.Duration;
@@ -26,8 +26,7 @@ final class ViewHolds implements AutoCloseable {
 
   // Null until the view's freshness has a hold of capture.
   private Producer<byte[], byte[]> producer;
-  private ProbeSender probes;
-  private List<TableFlow.Root> roots;
+  private SourceBarrier probes;
 
   ViewHolds(TableGeneration view, FlowContext context, StopCheck stop) {
     this.view = view;
@@ -50,12 +49,12 @@ final class ViewHolds implements AutoCloseable {
     }
     if (probes != null) {
       probes.poll(Duration.ZERO);
-      roots.forEach(root -> root.checkHold(probes));
+      probes.checkHolds();
     }
   }
 
   private void startProbes() {
-    roots =
+    List<TableFlow.Root> roots =
         TableFlow.of(view, context).roots().stream().filter(TableFlow.Root::hasCommits).toList();
     producer =
         context
@@ -65,7 +64,7 @@ final class ViewHolds implements AutoCloseable {
                 KAFKA_TIMEOUT,
                 Map.of("linger.ms", 0, "enable.idempotence", false));
     probes =
-        new ProbeSender(
+        new SourceBarrier(
             roots.stream().map(TableFlow.Root::topics).toList(),
             context.kafka(),
             context.topics(),

@@ -26,9 +26,9 @@ import io.byssus.tables.flow.FlowContext;
 import io.byssus.tables.flow.StopCheck;
 import io.byssus.views.pipeline.ViewFlow;
 import io.byssus.views.spec.ViewNames;
+import io.byssus.views.spec.ViewResources;
 import io.byssus.views.spec.ViewSource;
 import io.byssus.views.spec.ViewSpec;
-import io.byssus.views.spec.ViewStages;
 import io.byssus.views.spec.ViewTable;
 import java.time.Clock;
 import java.time.Duration;
@@ -138,7 +138,7 @@ public final class ViewProgress {
 
   /** How fresh the documents are, as far as that is found out while it may wait. */
   SourceFreshness freshness(ViewSource source, BooleanSupplier waits) throws InterruptedException {
-    List<Stage> stages = ViewStages.singlePass(spec, source, this::partitions);
+    List<Stage> stages = ViewResources.singlePass(spec, source, this::partitions);
     var time = new TopicClock(topics, kafka, Clock.systemUTC(), stages);
     SourceFreshness.Builder freshness = SourceFreshness.newBuilder().setSource(source.name());
     InputFreshness commits = reported(source);
@@ -223,7 +223,7 @@ public final class ViewProgress {
   }
 
   private FlowBarrier barrier(ViewSource source, Map<TopicPartition, Long> ends) {
-    List<Stage> stages = ViewStages.of(spec, List.of(source), sources, this::partitions);
+    List<Stage> stages = ViewResources.stages(spec, List.of(source), sources, this::partitions);
     return new FlowBarrier(flows, Clock.systemUTC(), stages, ends);
   }
 

@@ -105,8 +105,8 @@ public record ViewSource(
   /** The stages from the input's topics until a document is served. */
   public List<Stage> stages(Function<String, List<TopicPartition>> find) {
     List<Stage> stages = new ArrayList<>(indexing(find));
-    ViewStages.paging(this, find).ifPresent(stages::add);
-    stages.addAll(ViewStages.serving(view, find));
+    ViewResources.paging(this, find).ifPresent(stages::add);
+    stages.addAll(ViewResources.serving(view, find));
     return stages;
   }
 

@@ -17,7 +17,7 @@ import io.byssus.views.run.NotificationSender;
 import io.byssus.views.run.NotificationThrottle;
 import io.byssus.views.run.ViewInputs;
 import io.byssus.views.spec.ViewNames;
-import io.byssus.views.spec.ViewStages;
+import io.byssus.views.spec.ViewResources;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -149,7 +149,7 @@ public final class ViewVerification {
 
   private void arrival() throws InterruptedException {
     List<Stage> stages =
-        ViewStages.of(inputs.spec(), inputs.sources(), inputs.sources(), topics::partitions);
+        ViewResources.stages(inputs.spec(), inputs.sources(), inputs.sources(), topics::partitions);
     var time = new TopicClock(topics, context.kafka(), Clock.systemUTC(), stages);
     Await.until(Await.FOREVER, POLL_INTERVAL, time::step);
   }

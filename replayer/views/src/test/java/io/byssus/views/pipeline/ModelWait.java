@@ -1,9 +1,9 @@
 package io.byssus.views.pipeline;
 
 import io.byssus.views.spec.ViewNames;
+import io.byssus.views.spec.ViewResources;
 import io.byssus.views.spec.ViewSource;
 import io.byssus.views.spec.ViewSpec;
-import io.byssus.views.spec.ViewStages;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * A caller that awaits the stages of {@link ViewStages}. Afterwards, no served document may show a
- * row that had been replaced or deleted when the wait began.
+ * A caller that awaits the stages of {@link ViewResources}. Afterwards, no served document may show
+ * a row that had been replaced or deleted when the wait began.
  */
 final class ModelWait {
   private static final ViewNames NAMES = new ViewNames("model", "view", 1);
@@ -41,7 +41,7 @@ final class ModelWait {
             NAMES.sink(),
             model.results);
     Stream<ModelTopic<?>> all =
-        ViewStages.of(spec, sources, sources, topic -> List.of(new TopicPartition(topic, 0)))
+        ViewResources.stages(spec, sources, sources, topic -> List.of(new TopicPartition(topic, 0)))
             .stream()
             .map(stage -> topics.get(stage.group()));
     stages = (model.keeps(ViewRule.WAIT_EACH_LEVEL) ? all : all.distinct()).iterator();

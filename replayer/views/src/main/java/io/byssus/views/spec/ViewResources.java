@@ -1,18 +1,57 @@
 package io.byssus.views.spec;
 
+import io.byssus.engine.GenerationResources;
+import io.byssus.engine.OffsetBackup;
+import io.byssus.engine.feed.NamespaceTarget;
+import io.byssus.engine.feed.ResultTopics;
+import io.byssus.runtime.kafka.TopicSpec;
 import io.byssus.tables.TopicClock.Stage;
+import io.byssus.tables.cuts.Mark;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
-/** The stages that a caller awaits, so that it then reads no document older than a change. */
-public final class ViewStages {
-  private ViewStages() {}
+/**
+ * The topics, namespaces and stages of a generation. A caller that awaits the stages then reads no
+ * document older than a change.
+ */
+public final class ViewResources {
+  private ViewResources() {}
+
+  /**
+   * What a generation owns.
+   *
+   * @param marks whether its plan has marks
+   */
+  public static GenerationResources of(ViewNames names, ViewSpec spec, boolean marks) {
+    List<TopicSpec> topics = new ArrayList<>();
+    if (marks) {
+      topics.add(Mark.topic(names.topics()));
+    }
+    topics.add(OffsetBackup.topic(names.application()));
+    Consumer<String> partitioned =
+        topic -> topics.add(new TopicSpec(topic, spec.partitions(), ResultTopics.SETTINGS));
+    if (spec.hasPages()) {
+      partitioned.accept(names.topics().topic(names.pages()));
+    }
+    partitioned.accept(names.notifications());
+    partitioned.accept(names.topics().topic(names.documents()));
+    List<String> state =
+        spec.indexes().isEmpty()
+            ? List.of(names.rowNamespace())
+            : List.of(names.rowNamespace(), names.indexNamespace());
+    return new GenerationResources(
+        names.application(),
+        topics,
+        state.stream().map(NamespaceTarget::settings).toList(),
+        List.of(names.documentNamespace()));
+  }
 
   /**
    * How often the indexers and the pagers are awaited. The search for a row's documents misses a
@@ -35,7 +74,7 @@ public final class ViewStages {
    * @param all all sources of the view
    * @param find returns the partitions of a topic
    */
-  public static List<Stage> of(
+  public static List<Stage> stages(
       ViewSpec spec,
       List<ViewSource> first,
       List<ViewSource> all,
@@ -46,7 +85,7 @@ public final class ViewStages {
         .toList();
   }
 
-  /** The part of {@link #of} that ends at the topic of the documents. */
+  /** The part of {@link #stages} that ends at the topic of the documents. */
   public static List<Stage> computing(
       ViewSpec spec,
       List<ViewSource> first,
