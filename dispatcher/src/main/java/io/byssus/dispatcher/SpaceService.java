@@ -5,7 +5,6 @@ import io.byssus.clustermap.replicas.Replica;
 import io.byssus.clustermap.replicas.ServerCalls;
 import io.byssus.dispatcher.calls.LeaderCalls;
 import io.byssus.model.ByssusException;
-import io.byssus.model.ErrorCode;
 import io.byssus.model.Permission;
 import io.byssus.proto.access.v1.Level;
 import io.byssus.proto.admin.v1.AdminServiceGrpc;
@@ -152,14 +151,7 @@ record SpaceService(LeaderCalls leader, Supplier<ClusterImage> map, ServerCalls 
           try {
             responses.accept(server, call.join());
           } catch (CompletionException e) {
-            boolean older =
-                e.getCause() instanceof ByssusException cause
-                    && cause.code() == ErrorCode.NOT_SUPPORTED;
-            failed.put(
-                server,
-                older
-                    ? "the server runs an older release"
-                    : String.valueOf(e.getCause().getMessage()));
+            failed.put(server, String.valueOf(e.getCause().getMessage()));
           }
         });
     return failed;

@@ -50,17 +50,13 @@ public final class NamespaceAdmin {
 
   public NamespaceDescription update(NamespaceSettings settings, long expectedRulesVersion) {
     NamespaceChecks.settings(settings);
-    // Set only if needed, because a control plane of an older release refuses the field.
-    boolean removesChangeRetention =
-        settings.changeRetention().isEmpty()
-            && describe(settings.name()).settings().changeRetention().isPresent();
     return change()
         .make(
             AdminServiceGrpc.getUpdateNamespaceMethod(),
             UpdateNamespaceRequest.newBuilder()
                 .setSpec(NamespaceCodec.toProto(settings))
                 .setExpectedRulesVersion(expectedRulesVersion)
-                .setRemoveChangeRetention(removesChangeRetention)
+                .setRemoveChangeRetention(settings.changeRetention().isEmpty())
                 .build(),
             answer -> NamespaceCodec.description(answer.getNamespace()),
             ErrorCode.NAMESPACE_CHANGED,

@@ -50,13 +50,6 @@ public final class OpenWrites {
     this.maxBytes = maxBytes;
   }
 
-  /**
-   * Takes a place that belongs to no namespace. Kept for programs built against release 7d6f1294.
-   */
-  public boolean tryEnter(int writeBytes) {
-    return tryEnter(null, writeBytes);
-  }
-
   /** Takes a place if there is one; a write larger than all bytes allowed gets one alone. */
   boolean tryEnter(WriteTarget target, int writeBytes) {
     lock.lock();
@@ -88,24 +81,6 @@ public final class OpenWrites {
       }
 
       return true;
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  /** Waits for a place that belongs to no namespace. Kept like {@link #tryEnter(int)}. */
-  public boolean enter(int writeBytes, long nanos) throws InterruptedException {
-    return enter(null, writeBytes, nanos);
-  }
-
-  /** Waits at most this long until no write is open. Kept like {@link #tryEnter(int)}. */
-  public void awaitNone(long nanos) throws InterruptedException {
-    long left = nanos;
-    lock.lockInterruptibly();
-    try {
-      while (all.count > 0 && left > 0) {
-        left = changed.awaitNanos(left);
-      }
     } finally {
       lock.unlock();
     }

@@ -136,18 +136,6 @@ public final class StreamedWrites {
     }
   }
 
-  /** Creates the state of a writer that does not wait for disk space. */
-  public StreamedWrites(
-      WriterLoop loop,
-      Calls calls,
-      WriteTarget target,
-      WriteTerms terms,
-      long deadlineNanos,
-      boolean fixedDeadline,
-      OpenWrites open) {
-    this(loop, calls, target, terms, deadlineNanos, fixedDeadline, Optional.empty(), open);
-  }
-
   /**
    * Creates the state of a writer.
    *
