@@ -28,30 +28,6 @@ public final class NamespaceDirectory {
   private record Asking(
       String requestId, long deadline, RetriedCall.Outcome<ResolvedNamespace> outcome) {}
 
-  /** Passes on the first outcome only: the call's, or the passing of the caller's own deadline. */
-  private static final class Once implements RetriedCall.Outcome<ResolvedNamespace> {
-    private final RetriedCall.Outcome<ResolvedNamespace> outcome;
-    private final AtomicBoolean over = new AtomicBoolean();
-
-    Once(RetriedCall.Outcome<ResolvedNamespace> outcome) {
-      this.outcome = outcome;
-    }
-
-    @Override
-    public void answered(ResolvedNamespace found) {
-      if (over.compareAndSet(false, true)) {
-        outcome.answered(found);
-      }
-    }
-
-    @Override
-    public void failed(CallFailure failure) {
-      if (over.compareAndSet(false, true)) {
-        outcome.failed(failure);
-      }
-    }
-  }
-
   public NamespaceDirectory(Calls calls, DispatcherClock clock) {
     this.calls = calls;
     this.clock = clock;
@@ -80,7 +56,7 @@ public final class NamespaceDirectory {
       }
     }
     if (known != null) {
-      outcome.answered(known);
+      outcome.onAnswer().accept(known);
     } else {
       call(name, caller);
     }
@@ -88,12 +64,25 @@ public final class NamespaceDirectory {
 
   /** A caller who will not wait for as long as the one whose call he shares. */
   private Asking bounded(Asking caller) {
-    Once once = new Once(caller.outcome);
+    // Passes on the first outcome only: the call's, or the passing of the caller's own deadline.
+    AtomicBoolean over = new AtomicBoolean();
+    var once =
+        new RetriedCall.Outcome<ResolvedNamespace>(
+            found -> {
+              if (over.compareAndSet(false, true)) {
+                caller.outcome.onAnswer().accept(found);
+              }
+            },
+            failure -> {
+              if (over.compareAndSet(false, true)) {
+                caller.outcome.onFailure().accept(failure);
+              }
+            });
     CallFailure passed =
         CallFailure.local(
             ErrorCode.DEADLINE_PASSED,
             "the deadline passed while the client was looking up the namespace");
-    calls.later(() -> once.failed(passed), caller.deadline - calls.now());
+    calls.later(() -> once.onFailure().accept(passed), caller.deadline - calls.now());
     return new Asking(caller.requestId, caller.deadline, once);
   }
 
@@ -121,33 +110,30 @@ public final class NamespaceDirectory {
             CallTag.of(first.requestId),
             first.deadline,
             CallFailure::retryable,
-            new RetriedCall.Outcome<ResolveResponse>() {
-              @Override
-              public void answered(ResolveResponse answer) {
-                clock.observe(answer.getDispatcherTimeMs());
-                ResolvedNamespace found =
-                    new ResolvedNamespace(
-                        answer.getNamespaceId(),
-                        answer.getShardCount(),
-                        answer.getSplitIncarnation());
-                List<Asking> callers;
-                synchronized (NamespaceDirectory.this) {
-                  resolved.put(name, found);
-                  callers = asking.remove(name);
-                }
-                run(callers, caller -> caller.outcome.answered(found));
-              }
-
-              @Override
-              public void failed(CallFailure failure) {
-                List<Asking> callers;
-                synchronized (NamespaceDirectory.this) {
-                  callers = asking.remove(name);
-                }
-                run(callers, caller -> again(name, caller, first, failure));
-              }
-            })
+            new RetriedCall.Outcome<>(
+                answer -> answered(name, answer), failure -> failed(name, first, failure)))
         .start();
+  }
+
+  private void answered(String name, ResolveResponse answer) {
+    clock.observe(answer.getDispatcherTimeMs());
+    ResolvedNamespace found =
+        new ResolvedNamespace(
+            answer.getNamespaceId(), answer.getShardCount(), answer.getSplitIncarnation());
+    List<Asking> callers;
+    synchronized (this) {
+      resolved.put(name, found);
+      callers = asking.remove(name);
+    }
+    run(callers, caller -> caller.outcome.onAnswer().accept(found));
+  }
+
+  private void failed(String name, Asking first, CallFailure failure) {
+    List<Asking> callers;
+    synchronized (this) {
+      callers = asking.remove(name);
+    }
+    run(callers, caller -> again(name, caller, first, failure));
   }
 
   /** Asks anew for a caller that has more time than the one whose call failed. */
@@ -155,7 +141,7 @@ public final class NamespaceDirectory {
     if (failure.retryable() && caller.deadline - first.deadline > 0) {
       resolve(name, caller.requestId, caller.deadline, caller.outcome);
     } else {
-      caller.outcome.failed(failure);
+      caller.outcome.onFailure().accept(failure);
     }
   }
 

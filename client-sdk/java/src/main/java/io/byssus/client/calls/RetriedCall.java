@@ -3,6 +3,7 @@ package io.byssus.client.calls;
 import io.byssus.model.ErrorCode;
 import io.grpc.MethodDescriptor;
 import java.util.concurrent.ScheduledFuture;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -28,11 +29,7 @@ public final class RetriedCall<Q, R> implements LiveCalls.Call {
   private ScheduledFuture<?> wait;
 
   /** Takes the outcome of a call: one of the two, once, on a thread that must not block. */
-  public interface Outcome<R> {
-    void answered(R answer);
-
-    void failed(CallFailure failure);
-  }
+  public record Outcome<R>(Consumer<R> onAnswer, Consumer<CallFailure> onFailure) {}
 
   /**
    * @param request asked for once per attempt
@@ -98,7 +95,7 @@ public final class RetriedCall<Q, R> implements LiveCalls.Call {
       }
       if (failure == null) {
         if (end()) {
-          outcome.answered(answer);
+          outcome.onAnswer().accept(answer);
         }
         return;
       }
@@ -121,7 +118,7 @@ public final class RetriedCall<Q, R> implements LiveCalls.Call {
   @Override
   public void abort(CallFailure failure) {
     if (end()) {
-      outcome.failed(failure.orEarlier(earlier));
+      outcome.onFailure().accept(failure.orEarlier(earlier));
     }
   }
 

@@ -48,17 +48,9 @@ public record AdminCall<Q, R>(
             tag,
             deadline,
             failure -> retryable(failure) && mayRepeat.test(failure),
-            new RetriedCall.Outcome<>() {
-              @Override
-              public void answered(R answer) {
-                result.complete(answer);
-              }
-
-              @Override
-              public void failed(CallFailure failure) {
-                result.completeExceptionally(Failures.read(failure, tag.requestId()));
-              }
-            });
+            new RetriedCall.Outcome<>(
+                result::complete,
+                failure -> result.completeExceptionally(Failures.read(failure, tag.requestId()))));
     Cancellations.passOn(result, call);
     call.start();
     return Blocking.read(result);

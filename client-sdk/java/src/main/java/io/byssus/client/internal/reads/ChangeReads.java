@@ -181,17 +181,10 @@ public record ChangeReads(ReadPath path, String name, ResolvedNamespace namespac
             terms.tag(),
             terms.deadline() + waitNanos,
             retry,
-            new RetriedCall.Outcome<>() {
-              @Override
-              public void answered(R response) {
-                onResponse.accept(response);
-              }
-
-              @Override
-              public void failed(CallFailure failure) {
-                result.completeExceptionally(Failures.read(failure, terms.requestId()));
-              }
-            });
+            new RetriedCall.Outcome<>(
+                onResponse,
+                failure ->
+                    result.completeExceptionally(Failures.read(failure, terms.requestId()))));
     Cancellations.passOn(result, call);
     call.start();
   }

@@ -123,22 +123,18 @@ final class MultiReadCall<Q, A, T> implements LiveCalls.Call {
         view,
         terms,
         result,
-        new RetriedCall.Outcome<>() {
-          @Override
-          public void answered(A answer) {
-            MultiReadCall.this.answered(asked, view, answer);
-          }
+        new RetriedCall.Outcome<>(
+            answer -> answered(asked, view, answer),
+            failure -> requestFailed(asked, view, failure)));
+  }
 
-          @Override
-          public void failed(CallFailure failure) {
-            if (failure.code() == ErrorCode.NAMESPACE_CHANGED && restarts < ReadPath.MAX_STARTS) {
-              path.idRefused(namespace, view, restarts++);
-              restart();
-            } else {
-              callFailed(asked, failure);
-            }
-          }
-        });
+  private void requestFailed(List<Integer> asked, SessionView view, CallFailure failure) {
+    if (failure.code() == ErrorCode.NAMESPACE_CHANGED && restarts < ReadPath.MAX_STARTS) {
+      path.idRefused(namespace, view, restarts++);
+      restart();
+    } else {
+      callFailed(asked, failure);
+    }
   }
 
   private void answered(List<Integer> asked, SessionView view, A answer) {

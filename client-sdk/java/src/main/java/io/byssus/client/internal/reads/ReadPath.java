@@ -147,7 +147,7 @@ public record ReadPath(
     read.whenComplete(
         (response, failure) -> {
           if (failure == null) {
-            outcome.answered(response);
+            outcome.onAnswer().accept(response);
           } else if (!result.isDone()) {
             direct.get().failed(namespace, failure);
             dispatch(method, request, terms, result, outcome);
@@ -211,19 +211,13 @@ public record ReadPath(
         namespace,
         terms.requestId(),
         terms.deadline(),
-        new RetriedCall.Outcome<>() {
-          @Override
-          public void answered(ResolvedNamespace resolved) {
-            ResolvedNamespace wanted =
-                terms.namespaceId() == 0 ? resolved : resolved.withId(terms.namespaceId());
-            found.accept(SessionView.of(terms, wanted, partitionKeys));
-          }
-
-          @Override
-          public void failed(CallFailure failure) {
-            failed.accept(failure);
-          }
-        });
+        new RetriedCall.Outcome<>(
+            resolved -> {
+              ResolvedNamespace wanted =
+                  terms.namespaceId() == 0 ? resolved : resolved.withId(terms.namespaceId());
+              found.accept(SessionView.of(terms, wanted, partitionKeys));
+            },
+            failed));
   }
 
   /**

@@ -133,17 +133,8 @@ final class RecordCall<Q, R, T> {
         view,
         terms,
         result,
-        new RetriedCall.Outcome<>() {
-          @Override
-          public void answered(R answer) {
-            RecordCall.this.answered(view, answer);
-          }
-
-          @Override
-          public void failed(CallFailure failure) {
-            RecordCall.this.failed(view, failure);
-          }
-        });
+        new RetriedCall.Outcome<>(
+            answer -> answered(view, answer), failure -> failed(view, failure)));
   }
 
   private void answered(SessionView view, R answer) {

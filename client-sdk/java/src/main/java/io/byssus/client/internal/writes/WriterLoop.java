@@ -253,17 +253,9 @@ public final class WriterLoop implements LiveCalls.Call {
         write.target.name,
         write.terms.requestId(),
         write.deadline(),
-        new RetriedCall.Outcome<>() {
-          @Override
-          public void answered(ResolvedNamespace found) {
-            post(() -> write.resolved(found));
-          }
-
-          @Override
-          public void failed(CallFailure failure) {
-            post(() -> fail(write, failure));
-          }
-        });
+        new RetriedCall.Outcome<>(
+            found -> post(() -> write.resolved(found)),
+            failure -> post(() -> fail(write, failure))));
   }
 
   /** Sends a copy of a write that has its stamp, at the end of this step if there is room. */
