@@ -12,7 +12,6 @@ import io.byssus.proto.internal.v1.ShardMultiScanRequest;
 import io.byssus.proto.internal.v1.ShardMultiScanResponse;
 import io.byssus.proto.internal.v1.ShardServiceGrpc;
 import io.byssus.proto.kv.v1.GetResponse;
-import io.byssus.proto.kv.v1.KeyError;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -349,13 +348,8 @@ final class GetLine {
       if (answer.hasRecord() || answer.hasPage()) {
         question.succeed(answer);
       } else {
-        question.completeExceptionally(failure(answer.getError()));
+        question.completeExceptionally(GrpcErrors.fromKeyError(answer.getError()));
       }
-    }
-
-    private static ByssusException failure(KeyError error) {
-      return new ByssusException(
-          ErrorCode.named(error.getReason()).orElse(ErrorCode.INTERNAL_FAULT), error.getMessage());
     }
 
     @Override

@@ -9,6 +9,8 @@ import io.byssus.model.ErrorCode;
 import io.byssus.model.FieldProblem;
 import io.byssus.model.GrpcErrors;
 import io.byssus.model.Position;
+import io.byssus.proto.kv.v1.KeyError;
+import io.byssus.proto.kv.v1.WriteError;
 import io.grpc.Status;
 import io.grpc.protobuf.StatusProto;
 import java.time.Duration;
@@ -99,18 +101,30 @@ public record CallFailure(
           ErrorCode.CONTROL_PLANE_UNAVAILABLE,
           ErrorCode.DEADLINE_PASSED);
 
-  /**
-   * A failure of one part of a call, which the answer to the whole names.
-   *
-   * @param reason the name of a code
-   */
-  public static CallFailure ofPart(String reason, String message, Duration retryDelay) {
+  /** The failure of one key or scan of a read. */
+  public static CallFailure of(KeyError error) {
+    return ofPart(error.getReason(), error.getMessage(), List.of(), Duration.ZERO);
+  }
+
+  /** The failure of one write of a stream. */
+  public static CallFailure of(WriteError error) {
+    return ofPart(
+        error.getReason(),
+        error.getMessage(),
+        error.getProblemsList().stream()
+            .map(problem -> new FieldProblem(problem.getField(), problem.getProblem()))
+            .toList(),
+        Duration.ofMillis(error.getRetryAfterMs()));
+  }
+
+  private static CallFailure ofPart(
+      String reason, String message, List<FieldProblem> problems, Duration retryDelay) {
     ErrorCode code = ErrorCode.named(reason).orElse(ErrorCode.INTERNAL_FAULT);
     Duration asked = code.retryAfter().orElse(Duration.ZERO);
     return new CallFailure(
         code,
         message,
-        List.of(),
+        problems,
         true,
         code.status(),
         true,

@@ -10,12 +10,10 @@ import io.byssus.client.MultiGetResult.KeyResult;
 import io.byssus.client.calls.CallFailure;
 import io.byssus.client.internal.ReadTerms;
 import io.byssus.client.internal.reads.MultiReads.Taken;
-import io.byssus.model.ErrorCode;
 import io.byssus.proto.kv.v1.MultiGetRequest;
 import io.byssus.proto.kv.v1.MultiGetResponse;
 import io.byssus.proto.kv.v1.ReadContext;
 import io.byssus.proto.kv.v1.ReadOptions;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -84,9 +82,7 @@ final class KeyReads implements MultiReads<MultiGetRequest, MultiGetResponse, Mu
   private Taken take(int place, io.byssus.proto.kv.v1.KeyResult result, ReadContext context) {
     if (context == null && !result.hasError()) {
       // Another shard without such a record does not mean that this one has none.
-      return Taken.fromAnotherShard(
-          CallFailure.local(
-              ErrorCode.NO_REPLICA, "the response came from a different shard than expected"));
+      return Taken.FROM_ANOTHER_SHARD;
     }
     Optional<CallFailure> tooOld =
         result.hasError() ? Optional.empty() : terms.results().accept(context);
@@ -100,9 +96,7 @@ final class KeyReads implements MultiReads<MultiGetRequest, MultiGetResponse, Mu
               access().keyResult(key, access().record(key, result.getRecord(), context), null);
       case ABSENT -> results[place] = access().keyResult(key, null, null);
       default -> {
-        return Taken.failed(
-            CallFailure.ofPart(
-                result.getError().getReason(), result.getError().getMessage(), Duration.ZERO));
+        return Taken.failed(CallFailure.of(result.getError()));
       }
     }
     return Taken.WHOLE;

@@ -3,6 +3,7 @@ package io.byssus.client.internal.reads;
 import com.google.protobuf.ByteString;
 import io.byssus.client.ByssusClientException;
 import io.byssus.client.calls.CallFailure;
+import io.byssus.model.ErrorCode;
 import io.byssus.proto.kv.v1.ReadOptions;
 import java.util.List;
 
@@ -21,9 +22,11 @@ interface MultiReads<Q, A, T> {
     static final Taken UNFINISHED = new Taken(Kind.UNFINISHED, null);
 
     /** Another shard answered than the client expected. */
-    static Taken fromAnotherShard(CallFailure failure) {
-      return new Taken(Kind.FROM_ANOTHER_SHARD, failure);
-    }
+    static final Taken FROM_ANOTHER_SHARD =
+        new Taken(
+            Kind.FROM_ANOTHER_SHARD,
+            CallFailure.local(
+                ErrorCode.NO_REPLICA, "the response came from a different shard than expected"));
 
     static Taken failed(CallFailure failure) {
       return new Taken(Kind.FAILED, failure);

@@ -12,13 +12,11 @@ import io.byssus.client.StoredRecord;
 import io.byssus.client.calls.CallFailure;
 import io.byssus.client.internal.ReadTerms;
 import io.byssus.client.internal.reads.MultiReads.Taken;
-import io.byssus.model.ErrorCode;
 import io.byssus.model.Limits;
 import io.byssus.proto.kv.v1.MultiScanRequest;
 import io.byssus.proto.kv.v1.MultiScanResponse;
 import io.byssus.proto.kv.v1.ReadOptions;
 import io.byssus.proto.kv.v1.ScanResponse;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -107,15 +105,11 @@ final class ScanReads implements MultiReads<MultiScanRequest, MultiScanResponse,
 
   private Taken take(Page page, io.byssus.proto.kv.v1.ScanResult result, SessionView view) {
     if (!result.hasPage()) {
-      return Taken.failed(
-          CallFailure.ofPart(
-              result.getError().getReason(), result.getError().getMessage(), Duration.ZERO));
+      return Taken.failed(CallFailure.of(result.getError()));
     }
     ScanResponse piece = result.getPage();
     if (!view.expected(page.progress.partitionKey(), piece.getContext().getShard())) {
-      return Taken.fromAnotherShard(
-          CallFailure.local(
-              ErrorCode.NO_REPLICA, "the response came from a different shard than expected"));
+      return Taken.FROM_ANOTHER_SHARD;
     }
     return terms
         .results()

@@ -3,12 +3,8 @@ package io.byssus.client.internal.writes;
 import io.byssus.client.WriteFailure;
 import io.byssus.client.WriteFailureReason;
 import io.byssus.client.WriteResult;
-import io.byssus.client.calls.CallFailure;
-import io.byssus.model.FieldProblem;
 import io.byssus.model.Position;
-import io.byssus.proto.kv.v1.WriteError;
 import io.byssus.proto.kv.v1.WriteResponse;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -31,25 +27,6 @@ final class WriteResultCodec {
         response.hasFailure() ? Optional.of(failure(response.getFailure())) : Optional.empty(),
         response.getSumsList(),
         response.getSuperseded());
-  }
-
-  /** The failure of an attempt that the dispatcher answered with an error. */
-  static CallFailure failure(WriteError error) {
-    CallFailure failure =
-        CallFailure.ofPart(
-            error.getReason(), error.getMessage(), Duration.ofMillis(error.getRetryAfterMs()));
-    return new CallFailure(
-        failure.code(),
-        failure.message(),
-        error.getProblemsList().stream()
-            .map(problem -> new FieldProblem(problem.getField(), problem.getProblem()))
-            .toList(),
-        failure.named(),
-        failure.status(),
-        failure.sent(),
-        failure.retryDelay(),
-        failure.cause(),
-        failure.retry());
   }
 
   private static WriteFailure failure(io.byssus.proto.kv.v1.WriteFailure failure) {

@@ -250,7 +250,7 @@ final class WriteStreamCall implements Attempt.Listener<WriteStreamResponse> {
       loop.acknowledged(write, response.getShard(), response.getPosition(), response);
       return;
     }
-    CallFailure failure = WriteResultCodec.failure(result.getError());
+    CallFailure failure = CallFailure.of(result.getError());
     if (failure.maybeHandedOver()) {
       write.handedOver();
     }
