@@ -3,20 +3,15 @@ package io.byssus.clustermap;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.GrpcErrors;
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
-import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.MetadataUtils;
 import java.util.Optional;
 import java.util.function.LongConsumer;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -41,8 +36,13 @@ public final class ClusterIdHeader {
    * @param clusterId the cluster; empty: not known yet, and nothing is sent
    * @param mapRevision 0 where there is no map of the cluster yet
    */
-  static ClientInterceptor sending(Supplier<String> clusterId, LongSupplier mapRevision) {
-    return new Sender(clusterId, mapRevision);
+  static ClientInterceptor sending(String clusterId, long mapRevision) {
+    Metadata headers = new Metadata();
+    if (!clusterId.isEmpty()) {
+      headers.put(KEY, clusterId);
+      headers.put(REVISION, Long.toString(mapRevision));
+    }
+    return MetadataUtils.newAttachHeadersInterceptor(headers);
   }
 
   /**
@@ -56,25 +56,6 @@ public final class ClusterIdHeader {
   public static ServerInterceptor refusingOthers(
       Supplier<Optional<String>> clusterId, LongConsumer mapRevision) {
     return new Guard(clusterId, mapRevision);
-  }
-
-  private record Sender(Supplier<String> clusterId, LongSupplier mapRevision)
-      implements ClientInterceptor {
-    @Override
-    public <Q, R> ClientCall<Q, R> interceptCall(
-        MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
-      return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
-        @Override
-        public void start(Listener<R> listener, Metadata headers) {
-          String id = clusterId.get();
-          if (!id.isEmpty()) {
-            headers.put(KEY, id);
-            headers.put(REVISION, Long.toString(mapRevision.getAsLong()));
-          }
-          super.start(listener, headers);
-        }
-      };
-    }
   }
 
   private record Guard(Supplier<Optional<String>> clusterId, LongConsumer mapRevision)

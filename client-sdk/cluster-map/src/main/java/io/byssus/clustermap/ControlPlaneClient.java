@@ -230,7 +230,7 @@ public final class ControlPlaneClient implements AutoCloseable {
     return ClientInterceptors.intercept(
         channel(address),
         new DeadlineInterceptor(attempt),
-        ClusterIdHeader.sending(clusterId, mapRevision));
+        ClusterIdHeader.sending(clusterId.get(), mapRevision.getAsLong()));
   }
 
   private static Deadline deadline(Duration limit) {
