@@ -17,7 +17,6 @@ import com.google.protobuf.Message;
 import io.byssus.model.ByssusException;
 import io.byssus.model.Utf8Text;
 import java.io.IOException;
-import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -50,9 +49,7 @@ final class PlainJson {
   static JsonObject of(Message message, List<String> jsonFields) {
     JsonObject json = new JsonObject();
     for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
-      if (field.getName().equals(RESULT_AGE)
-          || field.getName().equals(RESULT_CONDITION)
-          || field.getName().equals("result_condition")) {
+      if (field.getName().equals(RESULT_AGE) || field.getName().equals(RESULT_CONDITION)) {
         continue;
       }
       Object value = message.getField(field);
@@ -104,12 +101,16 @@ final class PlainJson {
         }
         yield array;
       }
-      case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT ->
-          new JsonPrimitive(new WrittenNumber(parser.getText()));
+      case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> writtenNumber(parser.getText());
       case VALUE_TRUE, VALUE_FALSE -> new JsonPrimitive(parser.getBooleanValue());
       case VALUE_NULL -> JsonNull.INSTANCE;
       default -> new JsonPrimitive(parser.getText());
     };
+  }
+
+  /** Gson parses the text only on demand, and prints the number as it was written. */
+  private static JsonPrimitive writtenNumber(String text) {
+    return new JsonPrimitive(new JsonPrimitive(text).getAsNumber());
   }
 
   /** Splits one JSON value, a JSON array or JSON Lines into events, which the RPC validates. */
@@ -154,42 +155,6 @@ final class PlainJson {
       json.addProperty(name, bytes.toStringUtf8());
     } else {
       json.addProperty(name + "Base64", Base64.getEncoder().encodeToString(bytes.toByteArray()));
-    }
-  }
-
-  /** A number that is printed as it was written. */
-  private static final class WrittenNumber extends Number {
-    private static final long serialVersionUID = 1;
-
-    private final String text;
-
-    WrittenNumber(String text) {
-      this.text = text;
-    }
-
-    @Override
-    public int intValue() {
-      return (int) longValue();
-    }
-
-    @Override
-    public long longValue() {
-      return new BigDecimal(text).longValue();
-    }
-
-    @Override
-    public float floatValue() {
-      return Float.parseFloat(text);
-    }
-
-    @Override
-    public double doubleValue() {
-      return Double.parseDouble(text);
-    }
-
-    @Override
-    public String toString() {
-      return text;
     }
   }
 }
