@@ -87,9 +87,16 @@ public final class ClusterHealth {
         .build();
   }
 
-  private void found(Severity severity, String what, String next) {
-    findings.add(
-        HealthFinding.newBuilder().setSeverity(severity).setProblem(what).setRemedy(next).build());
+  private void found(Severity severity, String problem, String remedy) {
+    findings.add(finding(severity, problem, remedy));
+  }
+
+  static HealthFinding finding(Severity severity, String problem, String remedy) {
+    return HealthFinding.newBuilder()
+        .setSeverity(severity)
+        .setProblem(problem)
+        .setRemedy(remedy)
+        .build();
   }
 
   private void checkInitialisation() {

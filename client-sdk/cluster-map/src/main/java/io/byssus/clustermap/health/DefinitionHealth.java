@@ -1,5 +1,7 @@
 package io.byssus.clustermap.health;
 
+import static io.byssus.clustermap.health.ClusterHealth.finding;
+
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.admin.v1.HealthFinding;
@@ -158,13 +160,5 @@ public final class DefinitionHealth {
       }
     }
     return problems;
-  }
-
-  private static HealthFinding finding(Severity severity, String problem, String remedy) {
-    return HealthFinding.newBuilder()
-        .setSeverity(severity)
-        .setProblem(problem)
-        .setRemedy(remedy)
-        .build();
   }
 }

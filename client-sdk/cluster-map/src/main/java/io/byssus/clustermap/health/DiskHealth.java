@@ -1,5 +1,7 @@
 package io.byssus.clustermap.health;
 
+import static io.byssus.clustermap.health.ClusterHealth.finding;
+
 import io.byssus.model.ByteCount;
 import io.byssus.proto.admin.v1.DescribeClusterResponse;
 import io.byssus.proto.admin.v1.DiskUsage;
@@ -75,13 +77,7 @@ public final class DiskHealth {
    */
   public static Optional<HealthFinding> check(String owner, DiskUsage disk, String remedy) {
     return severity(disk)
-        .map(
-            severity ->
-                HealthFinding.newBuilder()
-                    .setSeverity(severity)
-                    .setProblem("the disk of " + owner + " " + state(disk))
-                    .setRemedy(remedy)
-                    .build());
+        .map(severity -> finding(severity, "the disk of " + owner + " " + state(disk), remedy));
   }
 
   /** Equal for processes that share a disk, so that the disk is reported once. */
@@ -160,12 +156,10 @@ public final class DiskHealth {
     return waiting.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            HealthFinding.newBuilder()
-                .setSeverity(Severity.RISK)
-                .setProblem(
-                    "no server has disk space for a new replica of " + ClusterHealth.shown(waiting))
-                .setRemedy(SERVER_REMEDY)
-                .build());
+            finding(
+                Severity.RISK,
+                "no server has disk space for a new replica of " + ClusterHealth.shown(waiting),
+                SERVER_REMEDY));
   }
 
   /** A time span in its largest fitting unit: {@code 40 s}, {@code 90 min}, {@code 3 d}. */

@@ -39,12 +39,7 @@ final class PoolHealth {
   }
 
   private void found(Severity severity, String problem, String remedy) {
-    findings.add(
-        HealthFinding.newBuilder()
-            .setSeverity(severity)
-            .setProblem(problem)
-            .setRemedy(remedy)
-            .build());
+    findings.add(ClusterHealth.finding(severity, problem, remedy));
   }
 
   private void checkMismatches(List<ShardDescription> shards) {

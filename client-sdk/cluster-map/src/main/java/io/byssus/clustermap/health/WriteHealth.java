@@ -38,10 +38,9 @@ final class WriteHealth {
         problem.getWritesFail()
             ? "writes through " + ClusterHealth.listed(dispatchers) + " fail for "
             : "the log lacks a copy of ";
-    return HealthFinding.newBuilder()
-        .setSeverity(problem.getWritesFail() ? Severity.FAULT : Severity.RISK)
-        .setProblem(problem.getCause() + "; " + effect + ClusterHealth.shown(List.copyOf(shards)))
-        .setRemedy(problem.getRemedy())
-        .build();
+    return ClusterHealth.finding(
+        problem.getWritesFail() ? Severity.FAULT : Severity.RISK,
+        problem.getCause() + "; " + effect + ClusterHealth.shown(List.copyOf(shards)),
+        problem.getRemedy());
   }
 }
