@@ -2,6 +2,7 @@ package io.byssus.model;
 
 import com.google.protobuf.ByteString;
 import io.byssus.proto.kv.v1.Consistency;
+import io.byssus.proto.kv.v1.Criticality;
 import io.byssus.proto.kv.v1.Key;
 import io.byssus.proto.kv.v1.ReadChangesRequest;
 import io.byssus.proto.kv.v1.ReadChunkRequest;
@@ -40,6 +41,26 @@ public final class FieldChecks {
   public void atMost(String field, long actual, long limit, String unit) {
     if (actual > limit) {
       problem(field, "is " + actual + " " + unit + "; the limit is " + limit);
+    }
+  }
+
+  /** A list that needs at least one item; {@code field} is also the plural of its items. */
+  public void count(String field, int actual, int limit) {
+    if (actual == 0) {
+      problem(field, "is empty; 1 to " + limit + " " + field + " are allowed");
+    }
+    atMost(field, actual, limit, field);
+  }
+
+  /** The name of a namespace. */
+  public void namespace(String field, String name) {
+    NamespaceNames.problem(name).ifPresent(problem -> problem(field, problem));
+  }
+
+  /** How critical a request is. */
+  public void criticality(String field, Criticality criticality) {
+    if (criticality == Criticality.UNRECOGNIZED) {
+      problem(field, "is not supported; use SHEDDABLE, DEFAULT or CRITICAL");
     }
   }
 

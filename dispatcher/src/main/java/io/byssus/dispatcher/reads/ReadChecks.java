@@ -5,9 +5,7 @@ import io.byssus.clustermap.scans.PageTokens;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.FieldChecks;
 import io.byssus.model.Limits;
-import io.byssus.model.NamespaceNames;
 import io.byssus.model.Position;
-import io.byssus.proto.kv.v1.Criticality;
 import io.byssus.proto.kv.v1.GetBatchRequest;
 import io.byssus.proto.kv.v1.GetRequest;
 import io.byssus.proto.kv.v1.ListVersionsRequest;
@@ -27,19 +25,18 @@ import io.byssus.proto.kv.v1.ScanShardRequest;
 public final class ReadChecks {
   private final FieldChecks fields = new FieldChecks();
 
-  private ReadChecks() {}
+  private ReadChecks(String namespace) {
+    fields.namespace("namespace", namespace);
+  }
 
   /** Checks a request. */
   public static void check(ResolveRequest request) {
-    ReadChecks checks = new ReadChecks();
-    checks.namespace(request.getNamespace());
-    checks.fields.finish();
+    new ReadChecks(request.getNamespace()).fields.finish();
   }
 
   /** Checks a request. */
   public static void check(GetRequest request) {
-    ReadChecks checks = new ReadChecks();
-    checks.namespace(request.getNamespace());
+    ReadChecks checks = new ReadChecks(request.getNamespace());
     checks.fields.key("key", request.getKey());
     checks.readOptions(request.getOptions());
     checks.fields.finish();
@@ -47,33 +44,24 @@ public final class ReadChecks {
 
   /** Checks the batch itself. An invalid read fails without affecting the others. */
   public static void check(GetBatchRequest request) {
-    ReadChecks checks = new ReadChecks();
-    if (request.getReadsCount() == 0) {
-      checks.fields.problem(
-          "reads", "is empty; 1 to " + Limits.MAX_BATCHED_GETS + " reads are allowed");
-    }
-    checks.fields.atMost("reads", request.getReadsCount(), Limits.MAX_BATCHED_GETS, "reads");
-    checks.fields.finish();
+    FieldChecks fields = new FieldChecks();
+    fields.count("reads", request.getReadsCount(), Limits.MAX_BATCHED_GETS);
+    fields.finish();
     for (int i = 0; i < request.getReadsCount(); i++) {
       // Permissions are checked only for the namespace of the batch.
       if (!request.getReads(i).getGet().getNamespace().equals(request.getNamespace())) {
-        checks.fields.problem(
+        fields.problem(
             "reads[" + i + "].get.namespace",
             "must equal the namespace of the batch; send one batch for each namespace");
       }
     }
-    checks.fields.finish();
+    fields.finish();
   }
 
   /** Checks a request. */
   public static void check(MultiGetRequest request) {
-    ReadChecks checks = new ReadChecks();
-    checks.namespace(request.getNamespace());
-    if (request.getKeysCount() == 0) {
-      checks.fields.problem(
-          "keys", "is empty; 1 to " + Limits.MAX_MULTI_GET_KEYS + " keys are allowed");
-    }
-    checks.fields.atMost("keys", request.getKeysCount(), Limits.MAX_MULTI_GET_KEYS, "keys");
+    ReadChecks checks = new ReadChecks(request.getNamespace());
+    checks.fields.count("keys", request.getKeysCount(), Limits.MAX_MULTI_GET_KEYS);
     for (int i = 0; i < request.getKeysCount(); i++) {
       if (!FieldChecks.isValid(request.getKeys(i))) {
         checks.fields.key("keys[" + i + "]", request.getKeys(i));
@@ -85,8 +73,7 @@ public final class ReadChecks {
 
   /** Checks a request. */
   public static void check(ScanRequest request) {
-    ReadChecks checks = new ReadChecks();
-    checks.namespace(request.getNamespace());
+    ReadChecks checks = new ReadChecks(request.getNamespace());
     checks.scan("", request);
     checks.readOptions(request.getOptions());
     checks.fields.finish();
@@ -94,13 +81,8 @@ public final class ReadChecks {
 
   /** Checks a request. */
   public static void check(MultiScanRequest request) {
-    ReadChecks checks = new ReadChecks();
-    checks.namespace(request.getNamespace());
-    if (request.getScansCount() == 0) {
-      checks.fields.problem(
-          "scans", "is empty; 1 to " + Limits.MAX_MULTI_GET_KEYS + " scans are allowed");
-    }
-    checks.fields.atMost("scans", request.getScansCount(), Limits.MAX_MULTI_GET_KEYS, "scans");
+    ReadChecks checks = new ReadChecks(request.getNamespace());
+    checks.fields.count("scans", request.getScansCount(), Limits.MAX_MULTI_GET_KEYS);
     for (int i = 0; i < request.getScansCount(); i++) {
       ScanRequest scan = request.getScans(i);
       String field = "scans[" + i + "].";
@@ -132,8 +114,7 @@ public final class ReadChecks {
 
   /** Checks a request. */
   public static void check(ScanShardRequest request) {
-    ReadChecks checks = new ReadChecks();
-    checks.namespace(request.getNamespace());
+    ReadChecks checks = new ReadChecks(request.getNamespace());
     checks.pageToken("page_token", request.getPageToken());
     checks.readOptions(request.getOptions());
     checks.fields.finish();
@@ -141,8 +122,7 @@ public final class ReadChecks {
 
   /** Checks a request. */
   public static void check(ListVersionsRequest request) {
-    ReadChecks checks = new ReadChecks();
-    checks.namespace(request.getNamespace());
+    ReadChecks checks = new ReadChecks(request.getNamespace());
     checks.fields.key("key", request.getKey());
     checks.fields.versions(request.getFromVersion(), request.getToVersion());
     checks.fields.atMost(
@@ -157,16 +137,14 @@ public final class ReadChecks {
 
   /** Checks a request. */
   public static void check(ReadChangesRequest request) {
-    ReadChecks checks = new ReadChecks();
-    checks.namespace(request.getNamespace());
+    ReadChecks checks = new ReadChecks(request.getNamespace());
     checks.fields.changes(request);
     checks.fields.finish();
   }
 
   /** Checks a request. */
   public static void check(ReadChunkRequest request) {
-    ReadChecks checks = new ReadChecks();
-    checks.namespace(request.getNamespace());
+    ReadChecks checks = new ReadChecks(request.getNamespace());
     checks.fields.chunk(request);
     checks.fields.finish();
   }
@@ -179,9 +157,7 @@ public final class ReadChecks {
 
   private void readOptions(ReadOptions options) {
     fields.readLevel("options", options.getConsistency(), options.getMaxStalenessMs());
-    if (options.getCriticality() == Criticality.UNRECOGNIZED) {
-      fields.problem("options.criticality", "is not supported; use SHEDDABLE, DEFAULT or CRITICAL");
-    }
+    fields.criticality("options.criticality", options.getCriticality());
     options
         .getSessionTokenMap()
         .forEach(
@@ -191,9 +167,5 @@ public final class ReadChecks {
                     "options.session_token[" + shard + "]", "is not a valid log position");
               }
             });
-  }
-
-  private void namespace(String name) {
-    NamespaceNames.problem(name).ifPresent(problem -> fields.problem("namespace", problem));
   }
 }

@@ -5,9 +5,7 @@ import com.google.protobuf.Message;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.FieldChecks;
 import io.byssus.model.Limits;
-import io.byssus.model.NamespaceNames;
 import io.byssus.proto.kv.v1.Acknowledgement;
-import io.byssus.proto.kv.v1.Criticality;
 import io.byssus.proto.kv.v1.DeleteRequest;
 import io.byssus.proto.kv.v1.IncrementRequest;
 import io.byssus.proto.kv.v1.Key;
@@ -72,7 +70,7 @@ public final class WriteChecks {
   /** Has checked what all writes of a single record have. */
   private static WriteChecks ofRecord(String namespace, Key key, WriteOptions options) {
     WriteChecks checks = new WriteChecks();
-    checks.namespace(namespace);
+    checks.fields.namespace("namespace", namespace);
     checks.fields.key("key", key);
     checks.writeOptions(options);
     return checks;
@@ -81,7 +79,7 @@ public final class WriteChecks {
   /** Checks a request. */
   public static void check(WriteBatchRequest request) {
     WriteChecks checks = new WriteChecks();
-    checks.namespace(request.getNamespace());
+    checks.fields.namespace("namespace", request.getNamespace());
     checks.fields.partitionKey("partition_key", request.getPartitionKey());
     checks.operations(request.getPartitionKey(), request.getOperationsList());
     checks.writeOptions(request.getOptions());
@@ -90,8 +88,7 @@ public final class WriteChecks {
 
   static void check(WriteStreamOpen open) {
     WriteChecks checks = new WriteChecks();
-    NamespaceNames.problem(open.getNamespace())
-        .ifPresent(problem -> checks.fields.problem("open.namespace", problem));
+    checks.fields.namespace("open.namespace", open.getNamespace());
     checks.acknowledgement("open.acknowledgement", open.getAcknowledgement());
     if (!open.getWriterId().isEmpty()) {
       checks.fields.writerId("open.writer_id", open.getWriterId());
@@ -106,13 +103,13 @@ public final class WriteChecks {
   /** Checks the terms of an entry. */
   static void check(WriteEntry entry) {
     WriteChecks checks = new WriteChecks();
-    checks.namespace(entry.getNamespace());
+    checks.fields.namespace("namespace", entry.getNamespace());
     if (entry.getNamespaceId() == 0) {
       checks.fields.problem("namespace_id", "is missing; call the Resolve RPC to get it");
     }
     checks.fields.writerId("writer_id", entry.getWriterId());
     checks.acknowledgement("acknowledgement", entry.getAcknowledgement());
-    checks.criticality("criticality", entry.getCriticality());
+    checks.fields.criticality("criticality", entry.getCriticality());
     checks.fields.finish();
   }
 
@@ -171,12 +168,7 @@ public final class WriteChecks {
 
   private void operations(ByteString partitionKey, List<WriteOperation> operations) {
     int count = operations.size();
-    if (count == 0) {
-      fields.problem(
-          "operations",
-          "is empty; 1 to " + Limits.MAX_BATCH_OPERATIONS + " operations are allowed");
-    }
-    fields.atMost("operations", count, Limits.MAX_BATCH_OPERATIONS, "operations");
+    fields.count("operations", count, Limits.MAX_BATCH_OPERATIONS);
     Set<ByteString> sortKeys = count == 1 ? Set.of() : new HashSet<>();
     long bytes = partitionKey.size();
     for (int i = 0; i < count; i++) {
@@ -302,7 +294,7 @@ public final class WriteChecks {
 
   private void writeOptions(WriteOptions options) {
     acknowledgement("options.acknowledgement", options.getAcknowledgement());
-    criticality("options.criticality", options.getCriticality());
+    fields.criticality("options.criticality", options.getCriticality());
     if (options.hasStamp()) {
       WriterStamp stamp = options.getStamp();
       fields.writerId("options.stamp.writer_id", stamp.getWriterId());
@@ -314,20 +306,10 @@ public final class WriteChecks {
     }
   }
 
-  private void criticality(String field, Criticality criticality) {
-    if (criticality == Criticality.UNRECOGNIZED) {
-      fields.problem(field, "is not supported; use SHEDDABLE, DEFAULT or CRITICAL");
-    }
-  }
-
   private void acknowledgement(String field, Acknowledgement acknowledgement) {
     if (acknowledgement == Acknowledgement.UNRECOGNIZED) {
       fields.problem(field, "is not supported; use LOGGED or APPLIED");
     }
-  }
-
-  private void namespace(String name) {
-    NamespaceNames.problem(name).ifPresent(problem -> fields.problem("namespace", problem));
   }
 
   /** The name of an operation's field; made only where there is a problem to tell of. */
