@@ -30,16 +30,8 @@ public final class ProtobufValues {
   /**
    * Converts a message.
    *
-   * @throws IllegalArgumentException if it holds a time that is out of range
-   */
-  public static Map<String, Object> of(Message message) {
-    return of(message, false);
-  }
-
-  /**
-   * As {@link #of(Message)}.
-   *
    * @param exactDecimals whether a decimal with a fraction is a {@code BigDecimal}
+   * @throws IllegalArgumentException if it holds a time that is out of range
    */
   public static Map<String, Object> of(Message message, boolean exactDecimals) {
     return new ProtobufValues(exactDecimals).read(message);

@@ -76,14 +76,6 @@ public final class RegistryDecoder {
    * Double}, {@code Boolean} and {@link NullValue}. Times are ISO 8601 text, bytes are Base64.
    *
    * @param json parses a record that is JSON
-   */
-  public Object decode(byte[] record, Function<byte[], ?> json) {
-    return decode(record, json, false);
-  }
-
-  /**
-   * As {@link #decode(byte[], Function)}.
-   *
    * @param exactDecimals whether a decimal with a fraction is a {@code BigDecimal}
    */
   public Object decode(byte[] record, Function<byte[], ?> json, boolean exactDecimals) {

@@ -110,7 +110,8 @@ class RegistryDecoderTest {
         "tags":{"new":true},"raw":"AQI="}\
         """,
         decoder.toJson(order));
-    assertEquals(-1.2345678901234567E19, ((Map<?, ?>) decoder.decode(order, null)).get("price"));
+    assertEquals(
+        -1.2345678901234567E19, ((Map<?, ?>) decoder.decode(order, null, false)).get("price"));
     assertEquals(3, registry.requests());
   }
 

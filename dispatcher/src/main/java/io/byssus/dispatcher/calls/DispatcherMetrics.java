@@ -31,9 +31,9 @@ public final class DispatcherMetrics implements ReadEvents {
   public DispatcherMetrics(MeterRegistry registry) {
     this.registry = registry;
     this.retries =
-        Counter.builder("byssus.dispatcher.replica.retries")
-            .description("Reads retried on another replica after a failure")
-            .register(registry);
+        counter(
+            "byssus.dispatcher.replica.retries",
+            "Reads retried on another replica after a failure");
     this.hedges =
         counter(
             "byssus.dispatcher.hedges.sent", "Slow reads that were also sent to a second replica");
@@ -53,9 +53,9 @@ public final class DispatcherMetrics implements ReadEvents {
             .serviceLevelObjectives(LatencyBuckets.all())
             .register(registry);
     this.rulesAnnounced =
-        Counter.builder("byssus.dispatcher.rules.announced")
-            .description("Writes that also stored their namespace's settings in the log")
-            .register(registry);
+        counter(
+            "byssus.dispatcher.rules.announced",
+            "Writes that also stored their namespace's settings in the log");
   }
 
   /**

@@ -1,7 +1,6 @@
 package io.byssus.dispatcher.definitions;
 
 import io.byssus.clustermap.ClusterImage;
-import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.DispatcherContext;
 import io.byssus.definitions.yaml.DefinitionKinds;
@@ -97,7 +96,7 @@ public final class DefinitionService implements BindableService {
     var partitions =
         new DefaultPartitions(
             () -> DefaultPartitions.hasOneBroker(context.kafka(), clusterName.get()));
-    List<StoredDefinition> before = stored.all("");
+    List<StoredDefinition> before = stored.all();
     var trials = new DefinitionTrials(context, before, text.definitions());
     if (trials.canRefuse()) {
       List<AppliedDefinition> planned = text.apply(true, before, map.get(), partitions);
@@ -113,7 +112,7 @@ public final class DefinitionService implements BindableService {
   private TryDefinitionResponse tryDefinition(TryDefinitionRequest request) {
     DefinitionApplier text = new DefinitionApplier(stored, access(), request.getYaml());
     text.refuseUnsafeSettings(clusterName.get());
-    List<StoredDefinition> all = stored.all("");
+    List<StoredDefinition> all = stored.all();
     text.link(new DefinitionGraph(all));
     return new DefinitionTrials(context, all, text.definitions()).run(request);
   }
@@ -188,7 +187,7 @@ public final class DefinitionService implements BindableService {
         request.getGeneration() == 0
             ? previous(name, found)
             : numbered(name, found, request.getGeneration());
-    var graph = new DefinitionGraph(stored.all(""));
+    var graph = new DefinitionGraph(stored.all());
     access.requireToServe(name, generation, graph);
     StoredDefinitions.spec(name, generation)
         .flatMap(spec -> missingTable(graph, name, spec, StoredDefinitions.inputs(generation)))
@@ -223,7 +222,7 @@ public final class DefinitionService implements BindableService {
     access.requireManage(name);
     List<Generation> all = find(name).getGenerationsList();
     int highest = all.stream().mapToInt(Generation::getNumber).max().orElse(0);
-    var graph = new DefinitionGraph(stored.all(""));
+    var graph = new DefinitionGraph(stored.all());
     Generation current =
         graph
             .stored(name)
@@ -277,19 +276,10 @@ public final class DefinitionService implements BindableService {
     StoredDefinition paused = setPause(name, true);
     var response = PauseDefinitionResponse.newBuilder().setDefinition(toResponse(paused));
     StoredDefinitions.holding(paused)
-        .ifPresent(
-            generation ->
-                response.addAllWarnings(
-                    pauseWarnings(DefinitionKinds.byName().get(name.kind()), name, generation)));
+        .flatMap(generation -> StoredDefinitions.spec(name, generation))
+        .map(spec -> DefinitionAccess.kindOf(name).pauseWarnings(spec))
+        .ifPresent(response::addAllWarnings);
     return response.build();
-  }
-
-  @SuppressWarnings("unchecked") // The kind has read the spec.
-  private static <T> List<String> pauseWarnings(
-      DefinitionKind<T> kind, DefinitionName name, Generation generation) {
-    return StoredDefinitions.spec(name, generation)
-        .map(spec -> kind.pauseWarnings((T) spec))
-        .orElse(List.of());
   }
 
   private ResumeDefinitionResponse resumeDefinition(ResumeDefinitionRequest request) {
@@ -337,7 +327,7 @@ public final class DefinitionService implements BindableService {
 
   private StoredDefinition find(DefinitionName name) {
     return stored
-        .find(name, true)
+        .find(name)
         .orElseThrow(
             () ->
                 new ByssusException(
@@ -346,7 +336,7 @@ public final class DefinitionService implements BindableService {
                         + name
                         + access()
                             .suggestion(
-                                name, new DefinitionGraph(stored.all("")).names(), any -> true)
+                                name, new DefinitionGraph(stored.all()).names(), any -> true)
                             .map(question -> "; " + question)
                             .orElse("")));
   }

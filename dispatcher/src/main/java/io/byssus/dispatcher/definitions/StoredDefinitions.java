@@ -33,13 +33,13 @@ final class StoredDefinitions {
     this.leader = leader;
   }
 
-  /** A definition; also one that is being removed. */
-  Optional<StoredDefinition> find(DefinitionName name, boolean withStatus) {
+  /** A definition with its status; also one that is being removed. */
+  Optional<StoredDefinition> find(DefinitionName name) {
     return page(
             ListStoredDefinitionsRequest.newBuilder()
                 .setKind(name.kind())
                 .setName(name.name())
-                .setWithStatus(withStatus)
+                .setWithStatus(true)
                 .build())
         .getDefinitionsList()
         .stream()
@@ -59,12 +59,8 @@ final class StoredDefinitions {
         ListStoredDefinitionsResponse::getDefinitionsList);
   }
 
-  /** All of a kind; of an empty one: all. */
-  List<StoredDefinition> all(String kind) {
-    return Pages.items(
-        ListStoredDefinitionsRequest.newBuilder().setKind(kind).build(),
-        this::page,
-        ListStoredDefinitionsResponse::getDefinitionsList);
+  List<StoredDefinition> all() {
+    return all(() -> leader.limit(LeaderCalls.LIMIT));
   }
 
   List<AppliedDefinition> store(List<DefinitionText> definitions, boolean validateOnly) {

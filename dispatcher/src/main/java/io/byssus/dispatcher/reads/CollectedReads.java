@@ -17,7 +17,6 @@ import java.util.function.LongSupplier;
 
 /** Scans for other parts of this process. */
 public final class CollectedReads implements StoreReads {
-  private static final long MOST_BYTES = 4L << 20;
 
   private final ReadPath reads;
   private final LongSupplier nanoTime;
@@ -49,8 +48,7 @@ public final class CollectedReads implements StoreReads {
   @Override
   public CompletableFuture<List<ScanShardResponse>> scanShard(ScanShardRequest request) {
     ReadChecks.check(request);
-    CollectedScan<ScanShardResponse> reader =
-        new CollectedScan<>(MOST_BYTES, ScanShardResponse::getSerializedSize);
+    CollectedScan reader = new CollectedScan();
     reads.scanShard(request, reader);
     return reader.result();
   }

@@ -1,35 +1,30 @@
 package io.byssus.dispatcher.reads;
 
 import io.byssus.clustermap.reads.ScanSink;
+import io.byssus.proto.kv.v1.ScanShardResponse;
 import io.byssus.runtime.Rpcs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.ToIntFunction;
 
 /** Takes a scan's pieces for another part of this process, until they have so many bytes. */
-final class CollectedScan<A> implements ScanSink<A> {
-  private final long mostBytes;
-  private final ToIntFunction<A> size;
-  private final CompletableFuture<List<A>> result = new CompletableFuture<>();
-  private final List<A> pieces = new ArrayList<>();
+final class CollectedScan implements ScanSink<ScanShardResponse> {
+  private static final long MAX_BYTES = 4L << 20;
+
+  private final CompletableFuture<List<ScanShardResponse>> result = new CompletableFuture<>();
+  private final List<ScanShardResponse> pieces = new ArrayList<>();
   private long bytes;
 
-  CollectedScan(long mostBytes, ToIntFunction<A> size) {
-    this.mostBytes = mostBytes;
-    this.size = size;
-  }
-
   /** The pieces. */
-  CompletableFuture<List<A>> result() {
+  CompletableFuture<List<ScanShardResponse>> result() {
     return result;
   }
 
   @Override
-  public void onNext(A piece) {
+  public void onNext(ScanShardResponse piece) {
     pieces.add(piece);
-    bytes += size.applyAsInt(piece);
-    if (bytes >= mostBytes) {
+    bytes += piece.getSerializedSize();
+    if (bytes >= MAX_BYTES) {
       onCompleted();
     }
   }

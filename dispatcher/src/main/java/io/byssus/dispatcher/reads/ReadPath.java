@@ -314,7 +314,7 @@ public final class ReadPath {
   }
 
   /** Scans a shard for another part of this process. */
-  void scanShard(ScanShardRequest request, CollectedScan<ScanShardResponse> sink) {
+  void scanShard(ScanShardRequest request, CollectedScan sink) {
     ScanRelay<ScanShardResponse> relay = relay(sink, request.getOptions());
     sink.result().thenRun(relay::cancel);
     start(

@@ -11,7 +11,6 @@ import io.byssus.proto.log.v1.NamespaceRules;
  * @param incarnation its log's incarnation
  * @param rules the namespace's rules
  * @param announcing whether records must carry the rules
- * @param blocks whether the cluster's format allows several writes in one record
  * @param meters what counts the shard's writes
  */
 record WriteLane(

@@ -58,10 +58,6 @@ final class UnansweredWrites<W> {
     return size;
   }
 
-  boolean isEmpty() {
-    return size == 0;
-  }
-
   /** All of them, in the order of their numbers. */
   List<W> all() {
     List<W> all = new ArrayList<>(size);

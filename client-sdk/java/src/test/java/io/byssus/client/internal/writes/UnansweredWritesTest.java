@@ -28,7 +28,7 @@ class UnansweredWritesTest {
         assertNull(writes.remove(number));
       }
       assertEquals(model.size(), writes.size());
-      assertEquals(model.isEmpty(), writes.isEmpty());
+      assertEquals(model.isEmpty(), writes.size() == 0);
     }
     assertEquals(List.copyOf(model.values()), writes.all());
   }
