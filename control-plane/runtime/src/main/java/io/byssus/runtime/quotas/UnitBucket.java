@@ -37,19 +37,8 @@ public final class UnitBucket {
     return balance > 0;
   }
 
-  boolean isFull(long nowNanos) {
-    fill(nowNanos);
-    return balance >= most;
-  }
-
   /** Lowers the balance. */
   public void take(double units) {
     balance -= units;
-  }
-
-  /** How long until there is some again after others have taken so much, in seconds. */
-  double secondsUntil(double unitsBefore, long nowNanos) {
-    fill(nowNanos);
-    return Math.max(0, unitsBefore - balance) / perSecond;
   }
 }
