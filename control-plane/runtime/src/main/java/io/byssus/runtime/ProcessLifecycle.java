@@ -1,6 +1,8 @@
 package io.byssus.runtime;
 
 import io.byssus.clustermap.Threads;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -17,19 +19,19 @@ import org.slf4j.bridge.SLF4JBridgeHandler;
  * that it is stopping. A process usually registers its {@link GrpcListener} last, so that calls in
  * flight finish while everything they need is still there.
  *
- * <p>{@link #stopOnSignals} ties this to SIGTERM and Ctrl-C, with exit code 0 after an orderly
- * stop. Without it this is an ordinary object of which many may live in one JVM. Thread-safe.
+ * <p>{@link #ofProcess} ties this to SIGTERM and Ctrl-C, with exit code 0 after an orderly stop.
+ * Without it this is an ordinary object of which many may live in one JVM. Thread-safe.
  */
 public final class ProcessLifecycle {
   private static final Logger log = LoggerFactory.getLogger(ProcessLifecycle.class);
   // Calls may take 10 s to finish; flushing what they wrote comes after.
   private static final Duration STOP_LIMIT = Duration.ofSeconds(30);
+  private static final Duration ORPHAN_STOP_TIMEOUT = Duration.ofSeconds(3);
 
   private final Readiness readiness;
   private final Deque<Part> parts = new ArrayDeque<>();
   private final AtomicBoolean stopping = new AtomicBoolean();
   private final CountDownLatch stopped = new CountDownLatch(1);
-  private volatile int exitCode;
   private volatile boolean beginsAnew;
 
   /** A process that tells its state by {@code readiness}. */
@@ -37,12 +39,12 @@ public final class ProcessLifecycle {
     this.readiness = readiness;
   }
 
-  /** Creates the lifecycle of this JVM; see {@link #stopOnSignals} and {@link ExitWithStdin}. */
+  /** Creates the lifecycle of this JVM; see {@link #stopOnSignals} and {@link #exitWithStdin}. */
   public static ProcessLifecycle ofProcess(boolean exitWithStdin) {
     ProcessLifecycle lifecycle = new ProcessLifecycle(new Readiness());
     lifecycle.stopOnSignals();
     if (exitWithStdin) {
-      ExitWithStdin.watch(lifecycle);
+      Threads.start("exit-with-stdin", lifecycle::exitWithStdin);
     }
     return lifecycle;
   }
@@ -109,24 +111,23 @@ public final class ProcessLifecycle {
    * takes over 30 s is cut off with code 1. What libraries say through java.util.logging goes to
    * the process' log from now on. To be called once in a JVM, before parts are started.
    */
-  public void stopOnSignals() {
+  private void stopOnSignals() {
     SLF4JBridgeHandler.removeHandlersForRootLogger();
     SLF4JBridgeHandler.install();
     Runtime.getRuntime().addShutdownHook(Threads.unstarted("stop", this::stopAndHalt));
   }
 
   /**
-   * Ends the JVM in good order with an exit code, for a process that cannot go on. Needs {@link
-   * #stopOnSignals}. Does not return.
+   * Ends the JVM in good order when its standard input ends. A child process therefore dies with
+   * its parent, however the parent died: the operating system closes the pipe.
    */
-  public void fail(int code) {
-    exitCode = code;
-    System.exit(code);
-  }
-
-  /** Ends the JVM in good order, but within a limit whatever happens. Does not return. */
-  void endWithin(Duration limit) {
-    haltAfter(limit, 0);
+  private void exitWithStdin() {
+    try {
+      System.in.transferTo(OutputStream.nullOutputStream());
+    } catch (IOException e) {
+      // A broken pipe is the end too.
+    }
+    haltAfter(ORPHAN_STOP_TIMEOUT, 0);
     System.exit(0);
   }
 
@@ -139,7 +140,7 @@ public final class ProcessLifecycle {
     stop();
     System.out.flush();
     // A JVM that ends by a signal exits with 128 + signal; an orderly stop is no failure.
-    Runtime.getRuntime().halt(exitCode);
+    Runtime.getRuntime().halt(0);
   }
 
   private void haltAfter(Duration limit, int code) {

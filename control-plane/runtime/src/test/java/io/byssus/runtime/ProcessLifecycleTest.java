@@ -1,7 +1,6 @@
 package io.byssus.runtime;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -77,17 +76,6 @@ class ProcessLifecycleTest {
   }
 
   @Test
-  void aFailureStopsInGoodOrderAndKeepsItsExitCode() throws Exception {
-    try (var child = ChildJvm.start(Service.class, "failing")) {
-      assertEquals("started", child.line());
-      assertEquals("listener closed", child.line());
-      assertEquals("store closed", child.line());
-      assertEquals(7, child.exitCode(10));
-      assertFalse(child.errors().contains("ERROR"));
-    }
-  }
-
-  @Test
   void aProcessThatStoppedByItselfEndsWithTheCodeOfWhoeverEndsIt() throws Exception {
     try (var child = ChildJvm.start(Service.class, "stopping")) {
       assertEquals("started", child.line());
@@ -102,17 +90,12 @@ class ProcessLifecycleTest {
     private static final Logger log = LoggerFactory.getLogger(Service.class);
 
     public static void main(String[] args) throws InterruptedException {
-      var lifecycle = new ProcessLifecycle(new Readiness());
-      lifecycle.stopOnSignals();
-      ExitWithStdin.watch(lifecycle);
+      var lifecycle = ProcessLifecycle.ofProcess(true);
       lifecycle.closeAtStop("store", () -> System.out.println("store closed"));
       lifecycle.closeAtStop("listener", () -> closeListener(args[0]));
       log.atInfo().addKeyValue("shard", 3).log("started port={}", 7);
       RequestId.run("abc", () -> log.warn("two\nlines", new IllegalStateException("why")));
       System.out.println("started");
-      if (args[0].equals("failing")) {
-        lifecycle.fail(7);
-      }
       if (args[0].equals("stopping")) {
         lifecycle.stop();
         System.exit(3);
