@@ -12,6 +12,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallExecutorSupplier;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.grpc.health.v1.HealthGrpc;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -45,7 +46,6 @@ final class CallAdmission implements ServerCallExecutorSupplier, ServerIntercept
   private final CallMetrics metrics;
   private final Set<String> eventLoopServices;
   private final Set<String> eventLoopMethods;
-  private final Set<String> neverRefused;
   private final ThreadPoolExecutor pool;
   private final Map<String, ThreadPoolExecutor> ownPools = new HashMap<>();
 
@@ -62,15 +62,13 @@ final class CallAdmission implements ServerCallExecutorSupplier, ServerIntercept
       CallMetrics metrics,
       Set<String> eventLoopServices,
       Set<String> eventLoopMethods,
-      Set<String> ownPoolServices,
-      Set<String> neverRefused) {
+      Set<String> ownPoolServices) {
     this.busyCallers = new BusyCallers(mostCalls);
     this.mostCalls = mostCalls;
     this.mostEndlessCalls = mostEndlessCalls;
     this.metrics = metrics;
     this.eventLoopServices = Set.copyOf(eventLoopServices);
     this.eventLoopMethods = Set.copyOf(eventLoopMethods);
-    this.neverRefused = Set.copyOf(neverRefused);
     int maxQueued = 2 * (mostCalls + mostEndlessCalls);
     this.pool = Threads.pool(name, threads, maxQueued);
     for (String service : ownPoolServices) {
@@ -86,7 +84,7 @@ final class CallAdmission implements ServerCallExecutorSupplier, ServerIntercept
     headers.removeAll(REFUSED);
     boolean endless = isEndless(call);
     ThreadPoolExecutor executor = ownPools.getOrDefault(service, pool);
-    if (isFull(executor, endless, call, headers) && !neverRefused.contains(service)) {
+    if (isFull(executor, endless, call, headers) && !HealthGrpc.SERVICE_NAME.equals(service)) {
       headers.put(REFUSED, "true");
       return null;
     }

@@ -279,8 +279,7 @@ public final class GrpcListener implements AutoCloseable {
               metrics,
               eventLoopServices,
               eventLoopMethods,
-              ownPoolServices,
-              Set.of(HealthGrpc.SERVICE_NAME));
+              ownPoolServices);
       // Like unary calls, batches are bounded by their number, so that slow scans do not block
       // them.
       var resting = new RestingCallers(restingBytes, Sets.union(endless, unaryByBatch.keySet()));
