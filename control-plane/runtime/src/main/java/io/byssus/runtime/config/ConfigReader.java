@@ -85,11 +85,6 @@ public final class ConfigReader {
     return config.read("line " + document.line(), document.text(), reader);
   }
 
-  /** As above, of text; {@code name} stands for the file, {@code directory} is where it lies. */
-  static <T> T read(String name, Path directory, String yaml, Function<Section, T> reader) {
-    return new ConfigReader(directory, 1, false).read(name, yaml, reader);
-  }
-
   /**
    * What the function would read, as a JSON Schema of plain maps, lists, texts and numbers. The
    * function is called once without a file, and must ask for every setting there, too.

@@ -230,7 +230,7 @@ class ConfigReaderTest {
   }
 
   private <T> T read(String yaml, Function<Section, T> reader) {
-    return ConfigReader.read("test.yaml", dir, yaml, reader);
+    return ConfigReader.read(new YamlDocument(1, yaml), reader);
   }
 
   private <T> void assertProblems(String yaml, Function<Section, T> reader, String... expected) {
