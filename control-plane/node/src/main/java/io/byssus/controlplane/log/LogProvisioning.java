@@ -16,6 +16,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,7 +33,7 @@ public final class LogProvisioning implements LeaderTask {
   private final LogProvisioner provisioner;
   private final ExecutorService examiner;
   private volatile Optional<ByssusException> failure = Optional.empty();
-  private long attempts;
+  private final AtomicLong attempts = new AtomicLong();
   private long dueNanos;
 
   /** Creates the task; {@code examiner} runs the calls of {@link #examine}. */
@@ -111,10 +112,7 @@ public final class LogProvisioning implements LeaderTask {
       tell(new ByssusException(ErrorCode.LOG_UNAVAILABLE, "the log cannot be created: " + e, e));
     } finally {
       dueNanos = term.nanos() + RETRY_DELAY.toNanos();
-      synchronized (this) {
-        attempts++;
-        notifyAll();
-      }
+      attempts.incrementAndGet();
     }
   }
 
@@ -136,23 +134,7 @@ public final class LogProvisioning implements LeaderTask {
   }
 
   /** How many attempts have ended. */
-  public synchronized long attempts() {
-    return attempts;
-  }
-
-  /**
-   * Waits until more than {@code after} attempts have ended, but only briefly: the log can also
-   * become ready without another attempt, through a commit that had timed out.
-   */
-  public synchronized void awaitAttempt(long after, Duration timeout) throws InterruptedException {
-    long end = term.nanos() + Math.min(timeout.toNanos(), INTERVAL.toNanos());
-    while (attempts <= after && term.isActive() && end - term.nanos() > 0) {
-      TimeUnit.NANOSECONDS.timedWait(this, end - term.nanos());
-    }
-  }
-
-  @Override
-  public synchronized void close() {
-    notifyAll();
+  public long attempts() {
+    return attempts.get();
   }
 }

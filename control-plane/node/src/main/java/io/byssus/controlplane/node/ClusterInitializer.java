@@ -12,8 +12,10 @@ import io.byssus.proto.admin.v1.InitClusterResponse;
 import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.proto.internal.v1.InitClusterCommand;
 import io.byssus.proto.internal.v1.MapChange;
+import io.byssus.runtime.Await;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 
 /**
@@ -21,6 +23,8 @@ import java.util.UUID;
  * for its log.
  */
 final class ClusterInitializer {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+
   private final LeaderTerm term;
   private final LogProvisioning logProvisioning;
   private final ReleaseSurvey releases;
@@ -110,30 +114,27 @@ final class ClusterInitializer {
   }
 
   private void awaitLog(long attemptsBefore, long endNanos) throws InterruptedException {
-    // Counted before the state is read, so that the end of an attempt is never missed.
-    for (long attempts = logProvisioning.attempts();
-        !term.state().image().logReady();
-        attempts = logProvisioning.attempts()) {
-      if (attempts > attemptsBefore) {
-        logProvisioning
-            .failure()
-            .filter(failure -> failure.code() == ErrorCode.LOG_REFUSED)
-            .ifPresent(
-                failure -> {
-                  throw failure;
-                });
-      }
-      Duration left = Duration.ofNanos(endNanos - term.nanos());
-      if (left.isNegative() || left.isZero()) {
-        throw new ByssusException(
-            ErrorCode.LOG_UNAVAILABLE,
-            "the cluster is initialised, but its log is not ready yet: "
-                + logProvisioning
-                    .failure()
-                    .map(Throwable::getMessage)
-                    .orElse("creating it is taking longer than expected"));
-      }
-      logProvisioning.awaitAttempt(attempts, left);
+    Duration left = Duration.ofNanos(endNanos - term.nanos());
+    if (!Await.until(left, POLL_INTERVAL, () -> isLogReady(attemptsBefore))) {
+      throw new ByssusException(
+          ErrorCode.LOG_UNAVAILABLE,
+          "the cluster is initialised, but its log is not ready yet: "
+              + logProvisioning
+                  .failure()
+                  .map(Throwable::getMessage)
+                  .orElse("creating it is taking longer than expected"));
     }
+  }
+
+  /** Throws the error of a later attempt if that has refused the log. */
+  private boolean isLogReady(long attemptsBefore) {
+    boolean attempted = logProvisioning.attempts() > attemptsBefore;
+    boolean ready = term.state().image().logReady();
+    Optional<ByssusException> refusal =
+        logProvisioning.failure().filter(failure -> failure.code() == ErrorCode.LOG_REFUSED);
+    if (!ready && attempted && refusal.isPresent()) {
+      throw refusal.get();
+    }
+    return ready;
   }
 }
