@@ -113,13 +113,7 @@ public final class ConnectionRules {
     DefinitionKey key = found.get().definition();
     var draft = new DefinitionDraft(state.definitions(), nowMs, command.getKeepMs());
     boolean current = draft.wanted(key).orElseThrow().getNumber() == number;
-    draft.change(
-        key,
-        generation -> {
-          if (generation.getNumber() == number) {
-            settle(generation, command.getOtherDatabase());
-          }
-        });
+    draft.change(key, number, generation -> settle(generation, command.getOtherDatabase()));
     if (command.getOtherDatabase() && current) {
       draft.renew(key, found.get().generation());
       DefinitionRules.build(state.definitions(), draft, Map.of(), other -> false);

@@ -153,13 +153,7 @@ final class DefinitionDraft {
 
   private void replaceText(DefinitionKey key, Generation generation, String yaml) {
     if (!generation.getYaml().equals(yaml)) {
-      change(
-          key,
-          other -> {
-            if (other.getNumber() == generation.getNumber()) {
-              other.setYaml(yaml);
-            }
-          });
+      change(key, generation.getNumber(), same -> same.setYaml(yaml));
       checkSize(key);
     }
   }
@@ -252,6 +246,17 @@ final class DefinitionDraft {
   /** Forgets a generation; the last one takes its definition along. */
   void forget(DefinitionKey key, int number) {
     put(key, generations(key).stream().filter(g -> g.getNumber() != number).toList());
+  }
+
+  /** Changes one generation of a definition. */
+  void change(DefinitionKey key, int number, Consumer<Generation.Builder> change) {
+    change(
+        key,
+        generation -> {
+          if (generation.getNumber() == number) {
+            change.accept(generation);
+          }
+        });
   }
 
   void change(DefinitionKey key, Consumer<Generation.Builder> change) {

@@ -263,19 +263,18 @@ final class DefinitionRules {
     DefinitionDraft draft = new DefinitionDraft(state.definitions(), nowMs, command.getKeepMs());
     draft.change(
         key,
+        number,
         generation -> {
-          if (generation.getNumber() == number) {
-            if (state.format() >= ReleasedFormats.SERVED_TIMES) {
-              command.getNamespacesMap().keySet().stream()
-                  .filter(name -> !generation.containsNamespaces(name))
-                  .forEach(name -> generation.putFirstServedMs(name, nowMs));
-            }
-            if (state.format() >= ReleasedFormats.TYPES
-                && generation.getState() == GenerationState.BUILDING) {
-              generation.setServedMs(nowMs);
-            }
-            generation.putAllNamespaces(command.getNamespacesMap());
+          if (state.format() >= ReleasedFormats.SERVED_TIMES) {
+            command.getNamespacesMap().keySet().stream()
+                .filter(name -> !generation.containsNamespaces(name))
+                .forEach(name -> generation.putFirstServedMs(name, nowMs));
           }
+          if (state.format() >= ReleasedFormats.TYPES
+              && generation.getState() == GenerationState.BUILDING) {
+            generation.setServedMs(nowMs);
+          }
+          generation.putAllNamespaces(command.getNamespacesMap());
         });
     draft.point(key, number);
     return changes(state, draft);

@@ -92,13 +92,7 @@ public final class PlanRules {
       return Changes.NONE;
     }
     var draft = new DefinitionDraft(state.definitions(), 0, 0);
-    draft.change(
-        found.get().definition(),
-        generation -> {
-          if (generation.getNumber() == number) {
-            change.accept(generation);
-          }
-        });
+    draft.change(found.get().definition(), number, change);
     return DefinitionRules.changes(state, draft);
   }
 }

@@ -67,13 +67,7 @@ final class RestoredState {
     if (incomplete.stream().noneMatch(g -> g.getState() == GenerationState.SERVING)) {
       return;
     }
-    draft.change(
-        key,
-        generation -> {
-          if (generation.getNumber() == wanted) {
-            generation.setState(GenerationState.BUILDING);
-          }
-        });
+    draft.change(key, wanted, generation -> generation.setState(GenerationState.BUILDING));
     Optional<Generation> previous =
         stored.getGenerationsList().stream()
             .filter(g -> g.getState() == GenerationState.KEPT && !incomplete.contains(g))
