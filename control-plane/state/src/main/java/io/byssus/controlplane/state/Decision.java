@@ -5,7 +5,9 @@ import io.byssus.model.ByssusException;
 /** What a command comes to, given a state. */
 public sealed interface Decision {
   /** What changes; nothing where the command was rejected. */
-  Changes changes();
+  default Changes changes() {
+    return Changes.NONE;
+  }
 
   /**
    * The command is granted.
@@ -15,18 +17,8 @@ public sealed interface Decision {
   record Accepted(Changes changes) implements Decision {}
 
   /** The command replaces the whole state, which changes cannot express. */
-  record Replaced(ControlPlaneState state) implements Decision {
-    @Override
-    public Changes changes() {
-      return Changes.NONE;
-    }
-  }
+  record Replaced(ControlPlaneState state) implements Decision {}
 
   /** The command is refused, and nothing changes. */
-  record Rejected(ByssusException reason) implements Decision {
-    @Override
-    public Changes changes() {
-      return Changes.NONE;
-    }
-  }
+  record Rejected(ByssusException reason) implements Decision {}
 }
