@@ -7,6 +7,7 @@ import io.byssus.proto.internal.v1.OutcomeKind;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
@@ -44,7 +45,7 @@ final class ShardDigest {
             .array());
     digest.addAll(store, view, ShardKeys.RULES_PREFIX, value -> true);
     digest.addAll(store, view, ShardKeys.DROPPED_PREFIX, value -> true);
-    Live liveOutcome = value -> isLive(StoredOutcome.decode(value), clockMillis);
+    Predicate<byte[]> liveOutcome = value -> isLive(StoredOutcome.decode(value), clockMillis);
     digest.addAll(store, view, ShardKeys.LOADS_PREFIX, value -> true);
     WriterKeys layout = WriterKeys.of(view);
     UnaryOperator<byte[]> plain = key -> layout.convert(key, WriterKeys.PLAIN);
@@ -97,11 +98,8 @@ final class ShardDigest {
     return live;
   }
 
-  private interface Live {
-    boolean test(byte[] value);
-  }
-
-  private void addAll(ShardStore store, ShardStore.View view, byte[] prefix, Live live) {
+  private void addAll(
+      ShardStore store, ShardStore.View view, byte[] prefix, Predicate<byte[]> live) {
     addAll(store, view, prefix, live, UnaryOperator.identity());
   }
 
@@ -109,7 +107,7 @@ final class ShardDigest {
       ShardStore store,
       ShardStore.View view,
       byte[] prefix,
-      Live live,
+      Predicate<byte[]> live,
       UnaryOperator<byte[]> asKey) {
     try (ShardStore.Cursor cursor = store.cursor(prefix, ShardKeys.endOf(prefix), view)) {
       for (; cursor.isValid(); cursor.next()) {

@@ -1,5 +1,7 @@
 package io.byssus.storage;
 
+import java.util.List;
+
 /**
  * How much of a namespace a shard holds. Only the records of a small namespace are counted; all
  * else is estimated from the files' indexes.
@@ -16,21 +18,16 @@ public record SizeEstimate(long records, long bytes) {
    * retained changes.
    */
   static SizeEstimate ofNamespace(ShardStore store, int namespaceId) {
-    SizeEstimate data = ofSpace(store, ShardKeys.DATA, namespaceId);
+    byte[] prefix = ShardKeys.namespace(ShardKeys.DATA, namespaceId);
+    SizeEstimate data = store.sizes().of(prefix, ShardKeys.endOf(prefix));
     long records =
-        data.bytes > MAX_COUNTED_BYTES ? data.records : count(store, namespaceId, data.records);
+        data.bytes > MAX_COUNTED_BYTES ? data.records : count(store, prefix, data.records);
     return new SizeEstimate(
-        records,
-        data.bytes
-            + ofSpace(store, ShardKeys.OLDER_VALUES, namespaceId).bytes
-            + ofSpace(store, ShardKeys.PAST, namespaceId).bytes
-            + ofSpace(store, ShardKeys.EXPIRY, namespaceId).bytes
-            + ofSpace(store, ShardKeys.CHANGES, namespaceId).bytes);
+        records, store.sizes().ofNamespaces(List.of(namespaceId)).get(namespaceId));
   }
 
   /** RocksDB's estimates are far off for small ranges, so their rows are counted. */
-  private static long count(ShardStore store, int namespaceId, long estimate) {
-    byte[] prefix = ShardKeys.namespace(ShardKeys.DATA, namespaceId);
+  private static long count(ShardStore store, byte[] prefix, long estimate) {
     int count = 0;
     try (ShardStore.Cursor rows = store.cursor(prefix, ShardKeys.endOf(prefix), null)) {
       for (; rows.isValid() && count < MAX_COUNTED_RECORDS; rows.next()) {
@@ -38,10 +35,5 @@ public record SizeEstimate(long records, long bytes) {
       }
     }
     return count < MAX_COUNTED_RECORDS ? count : Math.max(count, estimate);
-  }
-
-  private static SizeEstimate ofSpace(ShardStore store, byte space, int namespaceId) {
-    byte[] prefix = ShardKeys.namespace(space, namespaceId);
-    return store.sizes().of(prefix, ShardKeys.endOf(prefix));
   }
 }
