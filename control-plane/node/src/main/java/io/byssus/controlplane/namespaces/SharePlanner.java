@@ -50,7 +50,7 @@ final class SharePlanner {
     this.unused = Math.max(0, limit - needs.stream().mapToDouble(Double::doubleValue).sum());
   }
 
-  /** A process of an earlier release reports no callers. */
+  /** Demand that is reported without callers counts as that of one anonymous caller. */
   private static List<CallerDemand> callers(QuotaDemand report) {
     return report.getCallersCount() > 0
         ? report.getCallersList()
