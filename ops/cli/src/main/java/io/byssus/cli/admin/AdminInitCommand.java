@@ -15,7 +15,6 @@ import io.byssus.client.admin.ClusterDescription;
 import io.byssus.client.admin.ClusterSettings;
 import io.byssus.client.backups.RestoreSettings;
 import io.byssus.client.backups.RestoredCluster;
-import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -216,12 +215,6 @@ final class AdminInitCommand extends Subcommand {
         line.end();
       }
       ClusterDescription cluster = client.admin().describeCluster();
-      if (shards != null && cluster.shardCount() != shards) {
-        throw new ByssusException(
-            ErrorCode.NOT_SUPPORTED,
-            "the cluster is restored with the backup's %d shards, because its release ignores --shards; upgrade it, empty its data directories, and restore again"
-                .formatted(cluster.shardCount()));
-      }
       output.print(
           streams,
           JsonNodeFactory.instance
