@@ -64,7 +64,7 @@ public final class ChangesDeadLettersCommand extends ClientCommand {
 
   @Override
   protected int run(ByssusClient client) {
-    // Dispatchers of earlier releases accept only a sink's bare name.
+    // A replay requires a sink's bare name. Names that still have a kind are rebuilt instead.
     String name = definition.replaceFirst("(?i)^sink/", "");
     if (replay && id != null) {
       throw usage("--replay applies to all dead letters; omit the ID");
