@@ -7,7 +7,6 @@ import io.byssus.cli.imports.RecordReader;
 import io.byssus.client.Key;
 import io.byssus.client.NamespaceLoad;
 import io.byssus.client.OperationOptions;
-import io.byssus.client.admin.ConflictRule;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
@@ -56,10 +55,7 @@ final class FileImportRun {
       throw new IOException(e.getMessage() + "; --spool-dir selects another directory", e);
     }
     progress.done(count, "written to " + load.staging().name());
-    ImportRun.reportUnseen(records, err);
-    if (load.staging().conflictRule() != ConflictRule.VERSION) {
-      ImportRun.reportRepeated(records, err);
-    }
+    ImportRun.warn(records, load.staging().conflictRule(), err);
     return count;
   }
 }

@@ -171,8 +171,7 @@ public final class ImportCommand extends Subcommand {
       }
     }
     streams.err().println(TransferProgress.records(count) + "; nothing was written");
-    ImportRun.reportUnseen(records, streams.err());
-    ImportRun.reportRepeated(records, streams.err());
+    ImportRun.warn(records, ConflictRule.LOG_ORDER, streams.err());
     Optional<String> objection =
         replace.replaces() || replace.deletesOlder()
             ? replace.objection(records, count, badCount.getAsLong())

@@ -51,10 +51,6 @@ final class ImportRun {
     this.cluster = resume.isPresent() ? client.admin().describeCluster().id() : "";
   }
 
-  private ConflictRule rule() {
-    return namespace.conflictRule();
-  }
-
   /**
    * Writes all records.
    *
@@ -88,7 +84,7 @@ final class ImportRun {
     } finally {
       if (!complete) {
         stopped(outcome, records);
-        reportRepeated(records);
+        warn(records, namespace.conflictRule(), err);
       }
     }
     if (outcome.failure().isPresent()) {
@@ -98,7 +94,7 @@ final class ImportRun {
     if (outcome.present() > 0) {
       err.println("existing records left unchanged: " + TransferProgress.number(outcome.present()));
     }
-    reportRepeated(records);
+    warn(records, namespace.conflictRule(), err);
     if (replaces) {
       save(outcome);
     } else if (resume.isPresent()) {
@@ -159,25 +155,19 @@ final class ImportRun {
     err.println(text);
   }
 
-  /** Under the rule version, rows with one key are versions of one record. */
-  private void reportRepeated(RecordReader records) {
-    reportUnseen(records, err);
-    if (rule() != ConflictRule.VERSION) {
-      reportRepeated(records, err);
-    }
-  }
-
-  /** Prints a warning where no row had a column that is named: most often it is misspelt. */
-  static void reportUnseen(RecordReader records, PrintStream err) {
+  /**
+   * Warns of a named column that no row had, which is most often misspelt, and of rows with the key
+   * of an earlier row, whose key is most often too short.
+   *
+   * @param rule of the namespace; under {@code VERSION}, rows with one key are versions of one
+   *     record
+   */
+  static void warn(RecordReader records, ConflictRule rule, PrintStream err) {
     if (!records.unseenColumns().isEmpty()) {
       err.println("warning: no row has a column " + String.join(", ", records.unseenColumns()));
     }
-  }
-
-  /** Prints a warning where rows had the key of an earlier one: most often a key is too short. */
-  static void reportRepeated(RecordReader records, PrintStream err) {
     RepeatedKeys repeated = records.repeated();
-    if (repeated.count() > 0) {
+    if (rule != ConflictRule.VERSION && repeated.count() > 0) {
       err.println(
           "warning: rows with a duplicate key: "
               + TransferProgress.number(repeated.count())
