@@ -9,8 +9,6 @@ import io.byssus.client.RefusedException;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.model.ErrorCode;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -59,9 +57,6 @@ public final class DeleteCommand extends Subcommand {
 
   /** Those that read from others first. */
   private List<DefinitionName> inFiles() throws IOException {
-    List<DefinitionName> names = new ArrayList<>();
-    files.definitions(streams.in()).forEach(each -> names.add(each.name()));
-    Collections.reverse(names);
-    return names;
+    return files.definitions(streams.in()).reversed().stream().map(each -> each.name()).toList();
   }
 }

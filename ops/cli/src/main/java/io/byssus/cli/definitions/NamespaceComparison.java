@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
  * How the values of two namespaces differ, record by record. What is written meanwhile may count as
@@ -105,24 +106,19 @@ final class NamespaceComparison {
     };
   }
 
-  private static void inBatches(Side side, Batches taker) {
+  private static void inBatches(Side side, Consumer<Map<Key, byte[]>> taker) {
     Map<Key, byte[]> batch = new LinkedHashMap<>();
     side.all(
         (key, value) -> {
           batch.put(key, value);
           if (batch.size() == BATCH) {
-            taker.take(batch);
+            taker.accept(batch);
             batch.clear();
           }
         });
     if (!batch.isEmpty()) {
-      taker.take(batch);
+      taker.accept(batch);
     }
-  }
-
-  /** Takes some records at a time. */
-  private interface Batches {
-    void take(Map<Key, byte[]> batch);
   }
 
   private void compare(Key key, byte[] before, byte[] after) {

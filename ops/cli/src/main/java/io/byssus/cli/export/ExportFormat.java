@@ -10,28 +10,13 @@ import java.nio.charset.StandardCharsets;
 /** In which form records are exported. All are UTF-8 text. */
 public enum ExportFormat {
   /** One JSON object a line; see {@link JsonLinesSink}. */
-  JSONL {
-    @Override
-    RecordSink on(Writer text, char delimiter) {
-      return new JsonLinesSink(text);
-    }
-  },
+  JSONL,
 
   /** Separated values, with a line of names first; see {@link CsvSink}. */
-  CSV {
-    @Override
-    RecordSink on(Writer text, char delimiter) throws IOException {
-      return CsvSink.plain(text, delimiter);
-    }
-  },
+  CSV,
 
   /** The same, for Excel and LibreOffice. */
-  SPREADSHEET {
-    @Override
-    RecordSink on(Writer text, char delimiter) throws IOException {
-      return CsvSink.spreadsheet(text, delimiter);
-    }
-  };
+  SPREADSHEET;
 
   /** A sink that writes this form to a stream. */
   public RecordSink on(OutputStream out) throws IOException {
@@ -44,10 +29,11 @@ public enum ExportFormat {
    * @param delimiter between the columns of CSV
    */
   public RecordSink on(OutputStream out, char delimiter) throws IOException {
-    return on(
-        new BufferedWriter(new OutputStreamWriter(out, StandardCharsets.UTF_8), 1 << 16),
-        delimiter);
+    Writer text = new BufferedWriter(new OutputStreamWriter(out, StandardCharsets.UTF_8), 1 << 16);
+    return switch (this) {
+      case JSONL -> new JsonLinesSink(text);
+      case CSV -> CsvSink.plain(text, delimiter);
+      case SPREADSHEET -> CsvSink.spreadsheet(text, delimiter);
+    };
   }
-
-  abstract RecordSink on(Writer text, char delimiter) throws IOException;
 }

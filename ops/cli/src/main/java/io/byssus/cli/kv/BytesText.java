@@ -32,10 +32,10 @@ public final class BytesText implements ITypeConverter<ByteString> {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream(text.length() + 8);
     int plain = 0;
     for (int i = text.indexOf('\\'); i >= 0; i = text.indexOf('\\', plain)) {
-      put(bytes, text.substring(plain, i));
+      bytes.writeBytes(text.substring(plain, i).getBytes(StandardCharsets.UTF_8));
       plain = escape(bytes, text, i);
     }
-    put(bytes, text.substring(plain));
+    bytes.writeBytes(text.substring(plain).getBytes(StandardCharsets.UTF_8));
     return bytes.toByteArray();
   }
 
@@ -65,11 +65,6 @@ public final class BytesText implements ITypeConverter<ByteString> {
   private static IllegalArgumentException wrong(String text, int at, String what) {
     return new IllegalArgumentException(
         "unknown escape at character " + (at + 1) + " of '" + text + "': " + what);
-  }
-
-  private static void put(ByteArrayOutputStream bytes, String text) {
-    byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
-    bytes.write(utf8, 0, utf8.length);
   }
 
   /** Bytes as such a text: UTF-8 where it can be printed, escapes for the rest. */

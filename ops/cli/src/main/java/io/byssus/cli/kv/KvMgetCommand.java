@@ -1,6 +1,7 @@
 package io.byssus.cli.kv;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Lists;
 import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Failures;
@@ -81,9 +82,7 @@ final class KvMgetCommand extends ClientCommand {
   protected int run(ByssusClient client) throws IOException {
     List<KeyResult> results = new ArrayList<>();
     Namespace records = client.namespace(namespace);
-    for (int from = 0; from < keys.size(); from += Limits.MAX_MULTI_GET_KEYS) {
-      int to = Math.min(from + Limits.MAX_MULTI_GET_KEYS, keys.size());
-      List<Key> some = keys.subList(from, to);
+    for (List<Key> some : Lists.partition(keys, Limits.MAX_MULTI_GET_KEYS)) {
       ReadOptions options = level.applied(sessionFile.reads(session));
       results.addAll(
           after.read(client, namespace, options, reads -> records.multiGet(some, reads)).results());

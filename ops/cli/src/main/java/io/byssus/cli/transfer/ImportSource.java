@@ -1,5 +1,6 @@
 package io.byssus.cli.transfer;
 
+import com.google.common.io.CountingInputStream;
 import io.byssus.cli.core.Streams;
 import io.byssus.cli.imports.ColumnOptions;
 import io.byssus.cli.imports.ImportFormat;
@@ -9,7 +10,6 @@ import io.byssus.cli.imports.InputOptions;
 import io.byssus.cli.imports.Template;
 import io.byssus.cli.kv.BytesText;
 import io.byssus.files.S3Files;
-import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.Charset;
@@ -119,7 +119,7 @@ final class ImportSource implements AutoCloseable {
   private Optional<S3Files> store = Optional.empty();
   private Optional<InputFiles> files = Optional.empty();
   private ImportInput input;
-  private Counted counted;
+  private CountingInputStream counted;
   private long size;
 
   private Path path() {
@@ -160,7 +160,7 @@ final class ImportSource implements AutoCloseable {
   private ImportInput openStream(Streams streams, InputOptions options) throws IOException {
     InputStream in = path() == null ? streams.in() : Files.newInputStream(path());
     size = path() == null ? 0 : Files.size(path());
-    counted = new Counted(in);
+    counted = new CountingInputStream(in);
     try {
       return ImportInput.open(counted, options, record());
     } catch (IOException | RuntimeException e) {
@@ -184,7 +184,7 @@ final class ImportSource implements AutoCloseable {
     if (input.percentRead().isPresent()) {
       return input.percentRead().getAsInt() / 100.0;
     }
-    return size > 0 ? (double) counted.count / size : 0;
+    return size > 0 ? (double) counted.getCount() / size : 0;
   }
 
   /** How much of it was read, for people. */
@@ -193,8 +193,8 @@ final class ImportSource implements AutoCloseable {
       return input.percentRead().getAsInt() + " % of " + name();
     }
     return size > 0
-        ? counted.count * 100 / size + " % of " + file
-        : (counted.count >> 20) + " MiB read";
+        ? counted.getCount() * 100 / size + " % of " + file
+        : (counted.getCount() >> 20) + " MiB read";
   }
 
   /** Reads a {@code --version} that is a number as the version of all rows, not as a column. */
@@ -237,29 +237,6 @@ final class ImportSource implements AutoCloseable {
             throw new TypeConversionException(
                 "'" + text + "' is not a format; use jsonl, csv or parquet");
       };
-    }
-  }
-
-  /** Counts what was read of a stream. */
-  private static final class Counted extends FilterInputStream {
-    private long count;
-
-    Counted(InputStream in) {
-      super(in);
-    }
-
-    @Override
-    public int read() throws IOException {
-      int read = super.read();
-      count += read < 0 ? 0 : 1;
-      return read;
-    }
-
-    @Override
-    public int read(byte[] bytes, int from, int length) throws IOException {
-      int read = super.read(bytes, from, length);
-      count += Math.max(0, read);
-      return read;
     }
   }
 }
