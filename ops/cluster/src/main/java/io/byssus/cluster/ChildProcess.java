@@ -103,7 +103,7 @@ public final class ChildProcess implements AutoCloseable {
       return;
     }
     process.destroyForcibly();
-    if (!awaitExit(KILL_LIMIT)) {
+    if (!await(process, KILL_LIMIT)) {
       throw new IllegalStateException(
           name + " is still running after SIGKILL, as process " + process.pid());
     }
@@ -120,7 +120,7 @@ public final class ChildProcess implements AutoCloseable {
     }
     // Not Process.destroy(), which also closes the pipe: that would be the end of the parent.
     process.toHandle().destroy();
-    boolean ended = awaitExit(limit);
+    boolean ended = await(process, limit);
     if (!ended) {
       kill();
     }
@@ -164,10 +164,6 @@ public final class ChildProcess implements AutoCloseable {
       throw new IllegalStateException(name + " was never started");
     }
     return process;
-  }
-
-  private boolean awaitExit(Duration limit) {
-    return await(process, limit);
   }
 
   /** An interrupt is kept for the caller: a process half ended is worse than a late interrupt. */

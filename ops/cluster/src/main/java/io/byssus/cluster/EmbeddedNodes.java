@@ -1,5 +1,6 @@
 package io.byssus.cluster;
 
+import com.google.common.base.Throwables;
 import io.byssus.clustermap.Threads;
 import io.byssus.controlplane.config.ControlPlaneConfig;
 import io.byssus.controlplane.node.ControlPlaneMain;
@@ -98,12 +99,8 @@ final class EmbeddedNodes implements AutoCloseable {
     }
     Throwable first = failures.remove(0);
     failures.forEach(first::addSuppressed);
-    if (first instanceof IOException e) {
-      throw e;
-    }
-    if (first instanceof Error e) {
-      throw e;
-    }
+    Throwables.throwIfInstanceOf(first, IOException.class);
+    Throwables.throwIfInstanceOf(first, Error.class);
     throw (RuntimeException) first;
   }
 

@@ -1,16 +1,15 @@
 package io.byssus.cluster;
 
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 import io.byssus.runtime.DataDirectory;
 import io.byssus.runtime.DirectoryInUseException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.time.Instant;
 
@@ -79,7 +78,7 @@ public final class ThrowAwayFolder implements AutoCloseable {
   static void remove(Path folder) throws IOException {
     for (int attempt = 1; ; attempt++) {
       try {
-        Files.walkFileTree(folder, new Removal());
+        MoreFiles.deleteRecursively(folder, RecursiveDeleteOption.ALLOW_INSECURE);
         return;
       } catch (NoSuchFileException e) {
         if (!Files.exists(folder)) {
@@ -90,20 +89,6 @@ public final class ThrowAwayFolder implements AutoCloseable {
           throw e;
         }
       }
-    }
-  }
-
-  private static final class Removal extends SimpleFileVisitor<Path> {
-    @Override
-    public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-      Files.deleteIfExists(file);
-      return FileVisitResult.CONTINUE;
-    }
-
-    @Override
-    public FileVisitResult postVisitDirectory(Path folder, IOException failure) throws IOException {
-      Files.deleteIfExists(folder);
-      return FileVisitResult.CONTINUE;
     }
   }
 }
