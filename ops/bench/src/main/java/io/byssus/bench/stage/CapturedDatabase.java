@@ -52,6 +52,16 @@ public final class CapturedDatabase implements GrowingTable {
     return server.connect();
   }
 
+  /** Executes statements on a new connection. Thread-safe. */
+  void execute(String... statements) throws SQLException {
+    try (Connection own = connect();
+        Statement statement = own.createStatement()) {
+      for (String sql : statements) {
+        statement.executeUpdate(sql);
+      }
+    }
+  }
+
   @Override
   public long rows() {
     return rows;

@@ -3,8 +3,6 @@ package io.byssus.bench.stage;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.IndexQuery;
 import io.byssus.client.Key;
-import java.sql.Connection;
-import java.sql.Statement;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
@@ -27,14 +25,11 @@ public final class IndexedCustomers {
   /** Returns once all customers are indexed. */
   IndexedCustomers(ReplayerCluster cluster, CapturedDatabase database) throws Exception {
     this.client = cluster.client();
-    try (Connection connection = database.connect();
-        Statement statement = connection.createStatement()) {
-      statement.executeUpdate(
-          ("CREATE TABLE bench.indexed (id INT PRIMARY KEY, spent DECIMAL(10, 2)) SELECT seq AS id,"
-                  + " REPEAT('n', 150) AS note, CONCAT('c', seq MOD %d) AS country, seq DIV %d AS"
-                  + " spent FROM bench.seq_0_to_%d")
-              .formatted(COUNTRIES, COUNTRIES, COUNTRIES * PER_COUNTRY - 1));
-    }
+    database.execute(
+        ("CREATE TABLE bench.indexed (id INT PRIMARY KEY, spent DECIMAL(10, 2)) SELECT seq AS id,"
+                + " REPEAT('n', 150) AS note, CONCAT('c', seq MOD %d) AS country, seq DIV %d AS"
+                + " spent FROM bench.seq_0_to_%d")
+            .formatted(COUNTRIES, COUNTRIES, COUNTRIES * PER_COUNTRY - 1));
     client.definitions().apply(CapturingCluster.source(cluster, database));
     cluster.serve("View", "indexed", 1, VIEW);
     ReplayerCluster.await(

@@ -36,13 +36,10 @@ public final class SummedRows {
       throws Exception {
     this.database = database;
     table = "bench.summed_" + atomicity;
-    try (Connection connection = database.connect();
-        Statement statement = connection.createStatement()) {
-      statement.executeUpdate(
-          ("CREATE TABLE %s (id INT PRIMARY KEY, wallet INT, amount INT) SELECT seq AS id,"
-                  + " seq AS wallet, 0 AS amount FROM bench.seq_0_to_%d")
-              .formatted(table, ROWS - 1));
-    }
+    database.execute(
+        ("CREATE TABLE %s (id INT PRIMARY KEY, wallet INT, amount INT) SELECT seq AS id,"
+                + " seq AS wallet, 0 AS amount FROM bench.seq_0_to_%d")
+            .formatted(table, ROWS - 1));
     cluster.client().definitions().apply(CapturingCluster.source(cluster, database));
     cluster.serve("Aggregate", "sums-" + atomicity, 1, AGGREGATE.formatted(atomicity));
     totals = cluster.client().namespace("sums-" + atomicity);

@@ -104,12 +104,7 @@ public final class ViewCluster implements AutoCloseable {
   }
 
   private OrderChanges create(String name, OrderChanges.Shape shape) throws Exception {
-    try (Connection connection = database.connect();
-        Statement statement = connection.createStatement()) {
-      for (String sql : TABLES.formatted(name).lines().toList()) {
-        statement.executeUpdate(sql);
-      }
-    }
+    database.execute(TABLES.formatted(name).lines().toArray(String[]::new));
     cluster.client().definitions().apply(CapturingCluster.source(cluster, database));
     cluster.serve(
         "View",

@@ -3,9 +3,7 @@ package io.byssus.bench.stage;
 import io.byssus.client.After;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.Key;
-import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 
@@ -49,8 +47,9 @@ public final class WalletChain {
   WalletChain(ReplayerCluster cluster, CapturedDatabase database) throws Exception {
     this.client = cluster.client();
     this.database = database;
-    execute("CREATE TABLE bench.bookings (id INT PRIMARY KEY, wallet INT, amount INT DEFAULT 1)");
-    execute(
+    database.execute(
+        "CREATE TABLE bench.bookings (id INT PRIMARY KEY, wallet INT, amount INT DEFAULT 1)");
+    database.execute(
         "INSERT INTO bench.bookings SELECT seq, CEIL(seq / 10), 1 FROM bench.seq_0_to_" + ENTRIES);
     client.definitions().apply(CapturingCluster.source(cluster, database));
     cluster.serve("Aggregate", "balances", 1, AGGREGATE);
@@ -61,7 +60,7 @@ public final class WalletChain {
   /** Commits a change with which wallet 0 enters or leaves the segment. */
   public void commit() throws SQLException {
     total = -total;
-    execute("UPDATE bench.bookings SET amount = %d WHERE id = 0".formatted(total));
+    database.execute("UPDATE bench.bookings SET amount = %d WHERE id = 0".formatted(total));
   }
 
   /** Reads that wallet's document with {@code After.now()}, and returns how long that took. */
@@ -83,7 +82,7 @@ public final class WalletChain {
 
   /** Updates entries of the other wallets in one transaction. For one thread at a time. */
   public void change(int rows) throws SQLException {
-    execute(
+    database.execute(
         "UPDATE bench.bookings SET amount = amount + 1 WHERE id > %d AND id <= %d"
             .formatted(nextLoaded, nextLoaded + rows));
     nextLoaded = (nextLoaded + rows) % ENTRIES;
@@ -98,12 +97,5 @@ public final class WalletChain {
             .filter(wallet -> wallet.values().contains("\"count\":1"))
             .map(wallet -> Long.valueOf(wallet.key()))
             .toList();
-  }
-
-  private void execute(String sql) throws SQLException {
-    try (Connection connection = database.connect();
-        Statement statement = connection.createStatement()) {
-      statement.executeUpdate(sql);
-    }
   }
 }
