@@ -13,7 +13,7 @@ final class StandardInput {
 
   /** From now on the process stops in good order when its standard input ends. */
   static void exitAtItsEnd() {
-    startThread("exit-with-stdin", StandardInput::stopWhenItEnds);
+    Thread.ofPlatform().name("exit-with-stdin").daemon().start(StandardInput::stopWhenItEnds);
   }
 
   private static void stopWhenItEnds() {
@@ -24,7 +24,7 @@ final class StandardInput {
     } catch (IOException e) {
       // A broken pipe is the end too.
     }
-    startThread("halt-after-limit", StandardInput::haltAfterLimit);
+    Thread.ofPlatform().name("halt-after-limit").daemon().start(StandardInput::haltAfterLimit);
     System.exit(0);
   }
 
@@ -35,11 +35,5 @@ final class StandardInput {
       // Halting early is no harm: the log is made to be killed.
     }
     Runtime.getRuntime().halt(0);
-  }
-
-  private static void startThread(String name, Runnable body) {
-    var thread = new Thread(body, name);
-    thread.setDaemon(true);
-    thread.start();
   }
 }

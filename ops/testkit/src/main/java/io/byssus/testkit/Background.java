@@ -22,8 +22,6 @@ public final class Background {
   }
 
   private static void start(Runnable task) {
-    Thread thread = new Thread(task, "test-background");
-    thread.setDaemon(true);
-    thread.start();
+    Thread.ofPlatform().name("test-background").daemon().start(task);
   }
 }

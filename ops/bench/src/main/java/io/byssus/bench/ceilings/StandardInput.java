@@ -9,9 +9,7 @@ final class StandardInput {
 
   /** Runs {@code exit} on a daemon thread when standard input has ended. */
   static void onEnd(Runnable exit) {
-    Thread watch = new Thread(() -> runAtEnd(exit), "exit-with-stdin");
-    watch.setDaemon(true);
-    watch.start();
+    Thread.ofPlatform().name("exit-with-stdin").daemon().start(() -> runAtEnd(exit));
   }
 
   private static void runAtEnd(Runnable exit) {

@@ -43,9 +43,7 @@ final class HttpEndpoint implements AutoCloseable {
   }
 
   private static void start(Runnable task) {
-    var thread = new Thread(task, "fake-dynamodb");
-    thread.setDaemon(true);
-    thread.start();
+    Thread.ofPlatform().name("fake-dynamodb").daemon().start(task);
   }
 
   String url() {
