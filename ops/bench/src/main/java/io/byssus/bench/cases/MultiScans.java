@@ -8,10 +8,8 @@ import io.byssus.bench.load.Operation;
 import io.byssus.bench.load.Records;
 import io.byssus.bench.stage.OrderedKeys;
 import io.byssus.bench.stage.Stage;
-import io.byssus.client.Consistency;
 import io.byssus.client.Key;
 import io.byssus.client.Namespace;
-import io.byssus.client.ReadOptions;
 import io.byssus.client.Scan;
 import io.byssus.client.ScanPage;
 import java.util.List;
@@ -23,8 +21,6 @@ final class MultiScans {
   private static final int SCANS = 100;
   private static final int RECORDS = 3;
   private static final byte[] TO_THE_END = {};
-  private static final ReadOptions EVENTUAL =
-      ReadOptions.defaults().withConsistency(Consistency.EVENTUAL);
 
   private MultiScans() {}
 
@@ -49,7 +45,8 @@ final class MultiScans {
   private static Operation many(Namespace namespace, Records records) {
     return done ->
         namespace
-            .multiScanAsync(Stream.generate(() -> anyScan(records)).limit(SCANS).toList(), EVENTUAL)
+            .multiScanAsync(
+                Stream.generate(() -> anyScan(records)).limit(SCANS).toList(), Reads.EVENTUAL)
             .thenAccept(result -> result.pages().forEach(MultiScans::requireRecords))
             .whenComplete((read, failure) -> done.accept(failure));
   }
@@ -57,7 +54,7 @@ final class MultiScans {
   private static Operation single(Namespace namespace, Records records) {
     return done ->
         namespace
-            .scanPageAsync(anyScan(records), EVENTUAL)
+            .scanPageAsync(anyScan(records), Reads.EVENTUAL)
             .thenAccept(MultiScans::requireRecords)
             .whenComplete((read, failure) -> done.accept(failure));
   }

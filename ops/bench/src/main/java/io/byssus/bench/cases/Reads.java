@@ -12,6 +12,8 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /** Reads of records that there are, any of them; one that is not found is a failure. */
 final class Reads {
+  static final ReadOptions EVENTUAL = ReadOptions.defaults().withConsistency(Consistency.EVENTUAL);
+
   private Reads() {}
 
   static Operation gets(Namespace namespace, Records records, Consistency consistency) {
@@ -25,10 +27,9 @@ final class Reads {
   }
 
   static Operation multiGets(Namespace namespace, Records records, int keys) {
-    ReadOptions options = ReadOptions.defaults().withConsistency(Consistency.EVENTUAL);
     return done ->
         namespace
-            .multiGetAsync(anyKeys(records, keys), options)
+            .multiGetAsync(anyKeys(records, keys), EVENTUAL)
             .whenComplete(
                 (read, failure) -> {
                   if (failure != null) {

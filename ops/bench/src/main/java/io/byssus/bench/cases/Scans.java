@@ -5,9 +5,7 @@ import io.byssus.bench.engine.BenchCase.Ceiling;
 import io.byssus.bench.engine.Contender;
 import io.byssus.bench.engine.Target;
 import io.byssus.bench.stage.Stage;
-import io.byssus.client.Consistency;
 import io.byssus.client.Namespace;
-import io.byssus.client.ReadOptions;
 import io.byssus.client.ScanAll;
 import io.byssus.client.ScanAllCursor;
 import java.util.List;
@@ -37,9 +35,8 @@ final class Scans {
   }
 
   private static int scan(Namespace namespace) {
-    ReadOptions options = ReadOptions.defaults().withConsistency(Consistency.EVENTUAL);
     int records = 0;
-    try (ScanAllCursor all = namespace.scanAll(ScanAll.defaults(), options)) {
+    try (ScanAllCursor all = namespace.scanAll(ScanAll.defaults(), Reads.EVENTUAL)) {
       while (all.hasNext()) {
         all.next();
         records++;

@@ -14,7 +14,6 @@ import io.byssus.client.Acknowledgement;
 import io.byssus.client.Namespace;
 import io.byssus.client.StreamedWriter;
 import io.byssus.client.WriterOptions;
-import io.byssus.clustermap.Threads;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.FutureTask;
@@ -99,10 +98,10 @@ final class Visibility {
 
   private double p99OfTelling(Operation telling, Operation others, Duration length)
       throws Exception {
-    FutureTask<Histogram> load =
-        new FutureTask<>(
+    FutureTask<Void> load =
+        CaptureProbes.begin(
+            "bench-load",
             () -> new OpenLoop(others, perSecond * (1 - TELLING), MOST_IN_FLIGHT).run(length));
-    Threads.start("bench-load", load);
     Histogram told = new OpenLoop(telling, perSecond * TELLING, MOST_IN_FLIGHT).run(length);
     load.get();
     return micros(told);

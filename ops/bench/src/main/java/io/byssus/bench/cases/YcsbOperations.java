@@ -5,10 +5,8 @@ import io.byssus.bench.load.Records;
 import io.byssus.bench.load.Zipfian;
 import io.byssus.bench.stage.OrderedKeys;
 import io.byssus.bench.stage.Stage;
-import io.byssus.client.Consistency;
 import io.byssus.client.Key;
 import io.byssus.client.Namespace;
-import io.byssus.client.ReadOptions;
 import io.byssus.client.Scan;
 import io.byssus.client.StoredRecord;
 import java.util.Optional;
@@ -23,8 +21,6 @@ final class YcsbOperations implements Operation {
   private static final int LONGEST_SCAN = 100;
   private static final int PERCENT = 100;
   private static final byte[] TO_THE_END = {};
-  private static final ReadOptions EVENTUAL =
-      ReadOptions.defaults().withConsistency(Consistency.EVENTUAL);
 
   private final YcsbWorkload workload;
   private final Namespace namespace;
@@ -73,7 +69,7 @@ final class YcsbOperations implements Operation {
 
   private CompletableFuture<?> read(long number) {
     return namespace
-        .getAsync(keys.apply(number), EVENTUAL)
+        .getAsync(keys.apply(number), Reads.EVENTUAL)
         .thenAccept(record -> requireLoaded(number, record));
   }
 
@@ -96,6 +92,6 @@ final class YcsbOperations implements Operation {
         Scan.of(from.partitionKey())
             .range(from.sortKey(), TO_THE_END)
             .limit(1 + random.nextInt(LONGEST_SCAN)),
-        EVENTUAL);
+        Reads.EVENTUAL);
   }
 }

@@ -3,6 +3,7 @@ package io.byssus.bench.ceilings;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -69,15 +70,11 @@ public final class BareProducer implements AutoCloseable {
         (metadata, failure) -> acknowledged.accept(failure));
   }
 
-  private interface Going {
-    boolean on();
-  }
-
-  private void send(Going going, LongFunction<byte[]> key, LongFunction<byte[]> value) {
+  private void send(BooleanSupplier going, LongFunction<byte[]> key, LongFunction<byte[]> value) {
     LongAdder acknowledged = new LongAdder();
     AtomicReference<Throwable> failed = new AtomicReference<>();
     long before = sent;
-    while (going.on() && failed.get() == null) {
+    while (going.getAsBoolean() && failed.get() == null) {
       send(
           key.apply(sent),
           value.apply(sent),

@@ -11,10 +11,6 @@ final class RedisAnswer {
   private ByteBuffer bytes = ByteBuffer.allocate(FIRST_BYTES);
   private int items;
 
-  void begin() {
-    begin(1);
-  }
-
   /** Expects the responses to this many pipelined requests, which count as one. */
   void begin(int requests) {
     bytes.clear();

@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -79,7 +80,7 @@ public final class RedisLanes implements AutoCloseable {
    */
   public double run(Duration length, int pipeline, Supplier<byte[]> requests) throws IOException {
     long begin = System.nanoTime();
-    Going going = () -> System.nanoTime() - begin < length.toNanos();
+    BooleanSupplier going = () -> System.nanoTime() - begin < length.toNanos();
     long pipelines = answers(going, pipeline, () -> concatenate(pipeline, requests));
     return pipelines * pipeline / ((System.nanoTime() - begin) / 1e9);
   }
@@ -101,14 +102,11 @@ public final class RedisLanes implements AutoCloseable {
     return bytes.toByteArray();
   }
 
-  private interface Going {
-    boolean on();
-  }
-
-  private long answers(Going going, int pipeline, Supplier<byte[]> requests) throws IOException {
+  private long answers(BooleanSupplier going, int pipeline, Supplier<byte[]> requests)
+      throws IOException {
     int busy = 0;
     for (Lane lane : lanes) {
-      if (going.on()) {
+      if (going.getAsBoolean()) {
         lane.send(requests.get(), pipeline);
         busy++;
       }
@@ -128,7 +126,7 @@ public final class RedisLanes implements AutoCloseable {
         if (lane.goOn()) {
           answers++;
           busy--;
-          if (going.on()) {
+          if (going.getAsBoolean()) {
             lane.send(requests.get(), pipeline);
             busy++;
           }

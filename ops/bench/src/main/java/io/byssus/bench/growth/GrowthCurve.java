@@ -2,7 +2,6 @@ package io.byssus.bench.growth;
 
 import io.byssus.bench.load.Records;
 import io.byssus.bench.stage.Spreading;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
@@ -58,9 +57,7 @@ public enum GrowthCurve {
    * @param records how many there are where nothing else is said: 1,000 and up
    */
   List<GrowthPoint> points(int records) {
-    List<GrowthPoint> points = new ArrayList<>();
-    xs.forEach(x -> points.add(at(x, records)));
-    return points;
+    return xs.stream().map(x -> at(x, records)).toList();
   }
 
   private GrowthPoint at(long x, int records) {

@@ -1,7 +1,6 @@
 package io.byssus.bench.growth;
 
 import io.byssus.bench.engine.Spread;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
@@ -75,9 +74,8 @@ public record GrowthLine(GrowthCurve curve, GrowthFigure figure, List<Mark> mark
 
   /** Whether it grows as it may; never where a point was not measured. */
   public boolean reached() {
-    List<Growth> later = new ArrayList<>();
-    marks.forEach(mark -> later.add(growth(mark)));
-    return later.stream()
+    return marks.stream()
+        .map(this::growth)
         .allMatch(
             growth ->
                 switch (growth) {

@@ -13,26 +13,13 @@ import java.util.function.LongFunction;
 /** What is done at every point of a curve, in this order: reads first. */
 public enum Workload {
   /** Point reads of any record through the dispatcher, 64 in flight. */
-  GET("get", "ops/s", true) {
-    @Override
-    Running on(SpreadRecords records) {
-      return Loads.of(gets(records, records::throughDispatcher));
-    }
-  },
+  GET("get", "ops/s", true),
+
   /** The same from the servers. */
-  GET_DIRECT("get-direct", "ops/s", true) {
-    @Override
-    Running on(SpreadRecords records) {
-      return Loads.of(gets(records, records::direct));
-    }
-  },
+  GET_DIRECT("get-direct", "ops/s", true),
+
   /** Writes by streams, LOGGED, replay running, counted when a replica has them. */
-  WRITE_STREAM("write-stream", "writes/s", false) {
-    @Override
-    Running on(SpreadRecords records) {
-      return new SpreadWrites(records);
-    }
-  };
+  WRITE_STREAM("write-stream", "writes/s", false);
 
   private static final ReadOptions EVENTUAL =
       ReadOptions.defaults().withConsistency(Consistency.EVENTUAL);
@@ -63,7 +50,13 @@ public enum Workload {
   }
 
   /** The workload, ready to be measured. */
-  abstract Running on(SpreadRecords records);
+  Running on(SpreadRecords records) {
+    return switch (this) {
+      case GET -> Loads.of(gets(records, records::throughDispatcher));
+      case GET_DIRECT -> Loads.of(gets(records, records::direct));
+      case WRITE_STREAM -> new SpreadWrites(records);
+    };
+  }
 
   private static Operation gets(SpreadRecords records, LongFunction<Namespace> namespaces) {
     int count = records.records().count();

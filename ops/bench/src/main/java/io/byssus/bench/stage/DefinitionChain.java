@@ -2,6 +2,7 @@ package io.byssus.bench.stage;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.collect.Lists;
 import io.byssus.client.Key;
 import io.byssus.client.Namespace;
 import io.byssus.client.StoredRecord;
@@ -65,10 +66,8 @@ public final class DefinitionChain {
    * @throws IllegalStateException if a document is wrong
    */
   public List<Long> complete(Collection<Long> numbers) {
-    List<Long> all = List.copyOf(numbers);
     List<Long> complete = new ArrayList<>();
-    for (int from = 0; from < all.size(); from += MAX_KEYS) {
-      List<Long> part = all.subList(from, Math.min(all.size(), from + MAX_KEYS));
+    for (List<Long> part : Lists.partition(List.copyOf(numbers), MAX_KEYS)) {
       List<Key> keys = part.stream().map(this::key).toList();
       Map<Key, StoredRecord> found = documents.multiGet(keys, ReplayerCluster.EVENTUAL).records();
       for (long number : part) {

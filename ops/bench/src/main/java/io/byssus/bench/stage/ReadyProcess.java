@@ -6,8 +6,6 @@ import io.byssus.runtime.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 
@@ -33,14 +31,8 @@ public final class ReadyProcess implements AutoCloseable {
    * @throws TimeoutException where it is not ready in a minute
    */
   public static ReadyProcess start(String name, JavaCommand command, Path log) throws Exception {
-    return start(name, command.words(), command.environment(), log);
-  }
-
-  private static ReadyProcess start(
-      String name, List<String> words, Map<String, String> environment, Path log)
-      throws IOException, InterruptedException, TimeoutException {
     ChildProcess process = new ChildProcess(name, log);
-    process.start(words, environment);
+    process.start(command.words(), command.environment());
     Optional<String> ready;
     try {
       Await.until(LIMIT, POLL_INTERVAL, () -> !process.isAlive() || readyLine(process).isPresent());

@@ -1,5 +1,6 @@
 package io.byssus.bench.stage;
 
+import com.google.common.collect.Lists;
 import io.byssus.bench.ceilings.RedisLanes;
 import io.byssus.bench.engine.NotInstalledException;
 import io.byssus.bench.load.Records;
@@ -7,8 +8,8 @@ import io.byssus.databases.RedisProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.AbstractList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** A Redis server from the {@code PATH}, without persistence, with the records of the benchmark. */
 public final class Redis implements AutoCloseable {
@@ -51,25 +52,16 @@ public final class Redis implements AutoCloseable {
   }
 
   private void load(Records records) throws Exception {
-    int batches = (records.count() + BATCH - 1) / BATCH;
+    List<Integer> firsts =
+        IntStream.iterate(0, i -> i < records.count(), i -> i + BATCH).boxed().toList();
     try (RedisLanes lanes = connect(LOADERS)) {
-      lanes.send(
-          new AbstractList<>() {
-            @Override
-            public byte[] get(int batch) {
-              int first = batch * BATCH;
-              return setAll(records, first, Math.min(records.count(), first + BATCH));
-            }
-
-            @Override
-            public int size() {
-              return batches;
-            }
-          });
+      // Encodes each request only when it is sent.
+      lanes.send(Lists.transform(firsts, first -> setAll(records, first)));
     }
   }
 
-  private static byte[] setAll(Records records, int first, int beyond) {
+  private static byte[] setAll(Records records, int first) {
+    int beyond = Math.min(records.count(), first + BATCH);
     byte[][] words = new byte[1 + 2 * (beyond - first)][];
     words[0] = RedisLanes.ascii("MSET");
     for (int i = first; i < beyond; i++) {

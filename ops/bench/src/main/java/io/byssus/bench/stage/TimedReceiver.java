@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.hash.Hashing;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -13,15 +14,12 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpRequest;
-import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.BitSet;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeoutException;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * An HTTP server on loopback that checks webhook requests, and responds after a fixed latency. Each
@@ -29,7 +27,6 @@ import javax.crypto.spec.SecretKeySpec;
  */
 public final class TimedReceiver implements AutoCloseable {
   private static final String HOST = "127.0.0.1";
-  private static final String ALGORITHM = "HmacSHA256";
   private static final int NO_CONTENT = 204;
   private static final int KEY_BYTES = 32;
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -175,13 +172,8 @@ public final class TimedReceiver implements AutoCloseable {
 
   private String signature(String id, String timestamp, String body) {
     String signed = id + "." + timestamp + "." + body;
-    try {
-      Mac mac = Mac.getInstance(ALGORITHM);
-      mac.init(new SecretKeySpec(key, ALGORITHM));
-      return "v1," + Base64.getEncoder().encodeToString(mac.doFinal(signed.getBytes(UTF_8)));
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("the JDK does not support " + ALGORITHM, e);
-    }
+    byte[] mac = Hashing.hmacSha256(key).hashString(signed, UTF_8).asBytes();
+    return "v1," + Base64.getEncoder().encodeToString(mac);
   }
 
   @Override
