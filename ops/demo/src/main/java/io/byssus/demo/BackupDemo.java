@@ -57,8 +57,7 @@ final class BackupDemo {
       throws IOException, InterruptedException {
     screen.step("Start a cluster with a directory as its object store");
     Files.createDirectory(folder.resolve(STORE));
-    StartStep start = new StartStep(screen);
-    start.start(cluster, SERVERS);
+    new StartStep(screen).start(cluster, SERVERS);
     screen.line(
         "backup-every is %d s and log-history is %d s; the defaults are 6 h and 24 h"
             .formatted(BACKUP_EVERY.toSeconds(), LOG_HISTORY.toSeconds()));
@@ -69,7 +68,7 @@ final class BackupDemo {
     List<Row> afterMistake;
     String backupUrl;
     try (ByssusClient client = Patience.client(cluster.addresses(NodeRole.DISPATCHER))) {
-      start.createNamespaces(client.admin(), PLACES);
+      client.admin().createNamespace(PLACES);
       Namespace places = client.namespace(PLACES);
 
       screen.step("Load a file of the world's cities and towns (GeoNames, CC BY 4.0)");

@@ -7,6 +7,7 @@ import io.byssus.cluster.NodeRole;
 import io.byssus.clustermap.Threads;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 
@@ -47,14 +48,13 @@ public final class Demo {
 
     screen.step("Start 8 nodes: Kafka, 3 control-plane members, 3 servers and 1 dispatcher");
     screen.line(VICTIM + " is a process of its own; the other nodes run in this one");
-    StartStep start = new StartStep(screen);
     CompletableFuture<Places> input =
         CompletableFuture.supplyAsync(Places::load, task -> Threads.start("demo-input", task));
-    start.start(cluster, SERVERS);
+    new StartStep(screen).start(cluster, SERVERS);
     Places places = input.join();
 
     try (ByssusClient client = Patience.client(cluster.addresses(NodeRole.DISPATCHER))) {
-      start.createNamespaces(client.admin(), "places", "visits", "race");
+      List.of("places", "visits", "race").forEach(client.admin()::createNamespace);
       Namespace stored = client.namespace("places");
       Namespace visits = client.namespace("visits");
 

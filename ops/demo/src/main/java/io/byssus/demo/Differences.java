@@ -3,21 +3,24 @@ package io.byssus.demo;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a check found: how many things differ, and the first few of them in words. */
+/**
+ * What a check found: how many things differ, and the first few of them in words. Any thread may
+ * add to it.
+ */
 final class Differences {
   private static final int SHOWN = 5;
 
   private final List<String> first = new ArrayList<>();
   private long count;
 
-  void add(String difference) {
+  synchronized void add(String difference) {
     count++;
     if (first.size() < SHOWN) {
       first.add(difference);
     }
   }
 
-  void addAll(Differences others) {
+  synchronized void addAll(Differences others) {
     count += others.count;
     for (String difference : others.first) {
       if (first.size() < SHOWN) {

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntPredicate;
+import java.util.stream.LongStream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
@@ -147,10 +148,7 @@ public final class IngestionDemo {
     if (failure.get() != null) {
       throw new CheckFailed("an event was not written: " + failure.get(), failure.get());
     }
-    long all = 0;
-    for (long one : sent) {
-      all += one;
-    }
+    long all = LongStream.of(sent).sum();
     screen.line(
         String.format(
             "wrote %,d events (%,d MB in total); partition 0 holds %d %% of the bytes",

@@ -1,10 +1,10 @@
 package io.byssus.demo;
 
+import com.google.common.collect.Lists;
 import io.byssus.client.Key;
 import io.byssus.client.MultiGetResult.KeyResult;
 import io.byssus.client.Namespace;
 import io.byssus.client.StoredRecord;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Reads every record that was written under load, and holds it against the journal. */
@@ -23,10 +23,8 @@ final class JournalStep {
    * @param when in which situation, for the summary
    */
   void check(WriteJournal journal, Namespace visits, String when) {
-    List<Key> keys = new ArrayList<>(journal.keys());
     Differences differences = new Differences();
-    for (int from = 0; from < keys.size(); from += KEYS_PER_CALL) {
-      List<Key> some = keys.subList(from, Math.min(from + KEYS_PER_CALL, keys.size()));
+    for (List<Key> some : Lists.partition(List.copyOf(journal.keys()), KEYS_PER_CALL)) {
       for (KeyResult result : visits.multiGet(some, ReadBackStep.OWN_WRITES).results()) {
         journal
             .problem(result.key(), result.record().map(StoredRecord::valueUtf8))

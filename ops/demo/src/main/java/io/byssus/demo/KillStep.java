@@ -130,17 +130,11 @@ final class KillStep {
         boolean equal = places.get(row.key()).map(Row::of).map(row::equals).orElse(false);
         phase.record(System.nanoTime() - begin);
         if (!equal) {
-          note(row + " is missing or differs from the input file");
+          wrongReads.add(row + " is missing or differs from the input file");
         }
       } catch (ByssusClientException e) {
-        note(row + " cannot be read: " + e.getMessage());
+        wrongReads.add(row + " cannot be read: " + e.getMessage());
       }
-    }
-  }
-
-  private void note(String problem) {
-    synchronized (wrongReads) {
-      wrongReads.add(problem);
     }
   }
 }

@@ -47,10 +47,7 @@ final class PlainVisitors {
             .orElseThrow()
             .getKey();
     List<WebRequest> pages = visitors.get(host).stream().filter(WebRequest::isPage).toList();
-    List<String> latest = new ArrayList<>();
-    for (int i = pages.size() - 1; i >= Math.max(0, pages.size() - count); i--) {
-      latest.add(pages.get(i).url());
-    }
+    List<String> latest = pages.reversed().stream().limit(count).map(WebRequest::url).toList();
     return Map.entry(host, latest);
   }
 

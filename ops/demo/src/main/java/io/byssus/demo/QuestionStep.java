@@ -5,7 +5,6 @@ import io.byssus.client.PageToken;
 import io.byssus.client.Scan;
 import io.byssus.client.ScanCursor;
 import io.byssus.client.ScanPage;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -101,11 +100,6 @@ final class QuestionStep {
   }
 
   private static String name(Row row) {
-    byte[] key = row.key().sortKey();
-    int end = 0;
-    while (end < key.length && key[end] != 0) {
-      end++;
-    }
-    return new String(key, 0, end, StandardCharsets.UTF_8);
+    return row.key().sortKeyUtf8().split("\0", 2)[0];
   }
 }

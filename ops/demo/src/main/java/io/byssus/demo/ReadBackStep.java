@@ -1,5 +1,6 @@
 package io.byssus.demo;
 
+import com.google.common.collect.Lists;
 import io.byssus.client.Consistency;
 import io.byssus.client.Key;
 import io.byssus.client.MultiGetResult;
@@ -38,16 +39,12 @@ final class ReadBackStep {
     AtomicLong compared = new AtomicLong();
     Flight flight = new Flight(CALLS_IN_FLIGHT, latencies);
     long begin = System.nanoTime();
-    for (int from = 0; from < rows.size(); from += KEYS_PER_CALL) {
-      List<Row> some = rows.subList(from, Math.min(from + KEYS_PER_CALL, rows.size()));
+    for (List<Row> some : Lists.partition(rows, KEYS_PER_CALL)) {
       List<Key> keys = some.stream().map(Row::key).toList();
       flight.launch(
           () -> namespace.multiGetAsync(keys, OWN_WRITES),
           answer -> {
-            Differences found = compare(some, answer);
-            synchronized (differences) {
-              differences.addAll(found);
-            }
+            differences.addAll(compare(some, answer));
             screen.progress(
                 compared.addAndGet(some.size()), rows.size(), System.nanoTime() - begin);
           });
@@ -136,12 +133,10 @@ final class ReadBackStep {
           () -> namespace.getAsync(row.key()),
           answer -> {
             if (!answer.map(Row::of).map(row::equals).orElse(false)) {
-              synchronized (differences) {
-                differences.add(
-                    row
-                        + " differs from the input file; the read returned "
-                        + answer.map(StoredRecord::valueUtf8).orElse("no record"));
-              }
+              differences.add(
+                  row
+                      + " differs from the input file; the read returned "
+                      + answer.map(StoredRecord::valueUtf8).orElse("no record"));
             }
           });
     }

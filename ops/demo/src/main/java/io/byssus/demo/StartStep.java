@@ -1,6 +1,5 @@
 package io.byssus.demo;
 
-import io.byssus.client.AdminClient;
 import io.byssus.cluster.ClusterProcesses;
 import io.byssus.cluster.NodeRole;
 import io.byssus.proto.admin.v1.InitClusterRequest;
@@ -52,12 +51,5 @@ final class StartStep {
     List<String> first = new ArrayList<>(cluster.nodes(NodeRole.KAFKA));
     first.addAll(cluster.nodes(NodeRole.CONTROL_PLANE));
     cluster.awaitServing(first, Patience.STILL);
-  }
-
-  /** Creates the namespaces. */
-  void createNamespaces(AdminClient admin, String... names) {
-    for (String name : names) {
-      admin.createNamespace(name);
-    }
   }
 }

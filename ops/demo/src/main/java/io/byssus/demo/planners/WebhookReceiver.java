@@ -3,6 +3,7 @@ package io.byssus.demo.planners;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.hash.Hashing;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -11,7 +12,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.time.Instant;
@@ -23,8 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Receives webhooks on loopback, verifies their signatures, and orders each customer's
@@ -33,7 +31,6 @@ import javax.crypto.spec.SecretKeySpec;
  */
 public final class WebhookReceiver implements AutoCloseable {
   private static final String HOST = "127.0.0.1";
-  private static final String HMAC = "HmacSHA256";
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private final byte[] secret = new byte[32];
@@ -98,17 +95,10 @@ public final class WebhookReceiver implements AutoCloseable {
   private boolean isSigned(Headers headers, String body) {
     String signed =
         headers.getFirst("webhook-id") + "." + headers.getFirst("webhook-timestamp") + "." + body;
-    try {
-      Mac mac = Mac.getInstance(HMAC);
-      mac.init(new SecretKeySpec(secret, HMAC));
-      String expected =
-          "v1," + Base64.getEncoder().encodeToString(mac.doFinal(signed.getBytes(UTF_8)));
-      return Arrays.stream(String.valueOf(headers.getFirst("webhook-signature")).split(" ", -1))
-          .anyMatch(
-              given -> MessageDigest.isEqual(expected.getBytes(UTF_8), given.getBytes(UTF_8)));
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("the JVM does not provide " + HMAC, e);
-    }
+    byte[] mac = Hashing.hmacSha256(secret).hashString(signed, UTF_8).asBytes();
+    String expected = "v1," + Base64.getEncoder().encodeToString(mac);
+    return Arrays.stream(String.valueOf(headers.getFirst("webhook-signature")).split(" ", -1))
+        .anyMatch(given -> MessageDigest.isEqual(expected.getBytes(UTF_8), given.getBytes(UTF_8)));
   }
 
   private synchronized void store(String id, String body, JsonNode payload, boolean computes) {
