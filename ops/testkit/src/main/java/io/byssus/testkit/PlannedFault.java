@@ -2,6 +2,7 @@ package io.byssus.testkit;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
@@ -26,12 +27,7 @@ public record PlannedFault<R>(Duration after, R victim, int choice, Duration out
   public static <R> List<PlannedFault<R>> plan(
       List<R> victims, Duration longestWait, Duration longestOutage, RandomGenerator random) {
     List<R> shuffled = new ArrayList<>(victims);
-    for (int i = shuffled.size() - 1; i > 0; i--) {
-      int j = random.nextInt(i + 1);
-      R swapped = shuffled.get(i);
-      shuffled.set(i, shuffled.get(j));
-      shuffled.set(j, swapped);
-    }
+    Collections.shuffle(shuffled, random);
     List<PlannedFault<R>> plan = new ArrayList<>();
     for (R victim : shuffled) {
       plan.add(

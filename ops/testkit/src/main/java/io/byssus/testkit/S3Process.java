@@ -60,9 +60,7 @@ public final class S3Process implements AutoCloseable {
         "[default]\naws_access_key_id = %s\naws_secret_access_key = %s\n"
             .formatted(ACCESS_KEY, SECRET_KEY));
     server.port = FreePorts.nextUntilExit();
-    if (!server.launch()) {
-      throw server.notStarted();
-    }
+    server.launch();
     return server;
   }
 
@@ -91,9 +89,7 @@ public final class S3Process implements AutoCloseable {
   /** Kills the server if it is running, and starts it on the same port with the same objects. */
   public synchronized void restart() throws IOException {
     stop();
-    if (!launch()) {
-      throw notStarted();
-    }
+    launch();
   }
 
   @Override
@@ -101,8 +97,8 @@ public final class S3Process implements AutoCloseable {
     stop();
   }
 
-  /** Returns whether the server is ready. Otherwise it is not running. */
-  private synchronized boolean launch() throws IOException {
+  /** Returns when the server is ready. After a failure it is not running. */
+  private synchronized void launch() throws IOException {
     ProcessBuilder builder =
         new ProcessBuilder(
                 List.of(
@@ -132,7 +128,7 @@ public final class S3Process implements AutoCloseable {
     try {
       while (!process.waitFor(20, TimeUnit.MILLISECONDS) && System.nanoTime() - deadline < 0) {
         if (Files.readString(log(), ISO_8859_1).contains("API: " + endpoint())) {
-          return true;
+          return;
         }
       }
     } catch (InterruptedException e) {
@@ -141,11 +137,7 @@ public final class S3Process implements AutoCloseable {
       throw new InterruptedIOException("interrupted while starting " + executable);
     }
     stop();
-    return false;
-  }
-
-  private IOException notStarted() throws IOException {
-    return new IOException(executable + " did not start:\n" + Files.readString(log(), ISO_8859_1));
+    throw new IOException(executable + " did not start:\n" + Files.readString(log(), ISO_8859_1));
   }
 
   private Path objects() {
