@@ -137,8 +137,6 @@ public final class BinlogSettings {
 
   private static Map<String, String> debezium() {
     Map<String, String> config = new HashMap<>();
-    config.put("notification.enabled.channels", "sink");
-    config.put("notification.sink.topic.name", DebeziumStream.NOTIFICATIONS);
     // A task that has lost the database ends; the next one knows what is still to be done.
     config.put("errors.max.retries", "0");
     // Else the position of tables that rest would stay in a part of the log that is purged.

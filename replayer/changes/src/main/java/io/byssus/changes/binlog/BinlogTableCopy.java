@@ -1,6 +1,7 @@
 package io.byssus.changes.binlog;
 
 import com.google.common.hash.Hashing;
+import io.byssus.changes.columns.ColumnTypes;
 import io.byssus.changes.columns.Widening;
 import io.byssus.changes.database.ChunkedCopy;
 import io.byssus.changes.database.CopyRequest;
@@ -169,7 +170,8 @@ final class BinlogTableCopy extends ChunkedCopy {
   @Override
   protected Rows query(List<String> after, int limit) throws SQLException {
     List<String> selected = new ArrayList<>();
-    columns.forEach(c -> selected.add(ExactConnection.selected(table, Catalog.quoted(c))));
+    columns.forEach(
+        c -> selected.add(ColumnTypes.selected(table.columnWithName(c), Catalog.quoted(c))));
     selected.addAll(order.selected());
     PreparedStatement statement =
         jdbc()

@@ -1,6 +1,5 @@
 package io.byssus.changes.binlog;
 
-import io.byssus.changes.columns.ColumnTypes;
 import io.byssus.changes.columns.ExactFieldReader;
 import io.byssus.tables.mysql.DatabaseConnection;
 import io.debezium.config.Configuration;
@@ -8,8 +7,6 @@ import io.debezium.connector.binlog.gtid.GtidSet;
 import io.debezium.connector.mariadb.MariaDbConnectorConfig;
 import io.debezium.connector.mariadb.jdbc.MariaDbConnection;
 import io.debezium.connector.mariadb.jdbc.MariaDbConnectionConfiguration;
-import io.debezium.relational.Column;
-import io.debezium.relational.Table;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.function.Predicate;
@@ -39,10 +36,6 @@ class ExactConnection extends MariaDbConnection {
     return current;
   }
 
-  BinlogPosition binlogEnd() throws SQLException {
-    return state().binlogEnd();
-  }
-
   ServerState state() throws SQLException {
     return new ServerState(connection());
   }
@@ -52,16 +45,5 @@ class ExactConnection extends MariaDbConnection {
   public GtidSet filterGtidSet(
       Predicate<String> sources, String offset, GtidSet available, GtidSet purged) {
     return null;
-  }
-
-  /**
-   * The expression with which a snapshot reads a column.
-   *
-   * @param quoted the column's name in backquotes
-   */
-  static String selected(Table table, String quoted) {
-    String name = quoted.substring(1, quoted.length() - 1).replace("``", "`");
-    Column column = table.columnWithName(name);
-    return column == null ? quoted : ColumnTypes.selected(column, quoted);
   }
 }

@@ -8,8 +8,6 @@ import io.debezium.connector.binlog.BinlogConnectorConfig;
 import io.debezium.connector.common.CdcSourceTaskContext;
 import io.debezium.connector.mariadb.MariaDbConnectorConfig;
 import io.debezium.connector.mariadb.MariaDbDatabaseSchema;
-import io.debezium.connector.mariadb.MariaDbOffsetContext;
-import io.debezium.connector.mariadb.MariaDbPartition;
 import io.debezium.connector.mariadb.jdbc.MariaDbValueConverters;
 import io.debezium.relational.Column;
 import io.debezium.relational.CustomConverterRegistry;
@@ -17,13 +15,11 @@ import io.debezium.relational.Table;
 import io.debezium.relational.TableId;
 import io.debezium.relational.ddl.DdlParser;
 import io.debezium.relational.history.TableChanges;
-import io.debezium.schema.SchemaChangeEvent;
 import io.debezium.spi.topic.TopicNamingStrategy;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -119,25 +115,6 @@ final class ExactSchema extends MariaDbDatabaseSchema {
       TableId id, Optional<Table> table, Map<String, ?> partition, Map<String, ?> offset) {
     var changes = table.map(new TableChanges()::create).orElse(new TableChanges().drop(id));
     schemaHistory.record(partition, offset, id.catalog(), null, null, changes, Instant.now());
-  }
-
-  @Override
-  public List<SchemaChangeEvent> parseSnapshotDdl(
-      MariaDbPartition partition,
-      String statement,
-      String database,
-      MariaDbOffsetContext offset,
-      Instant time) {
-    Optional<Table> table = TableDefinition.parse(database, statement).map(TableDefinition::table);
-    if (table.isEmpty()) {
-      return List.of();
-    }
-    tables().overwriteTable(table.get());
-    handleTableEvent(offset, database, Set.of(table.get().id()), time);
-    var type = SchemaChangeEvent.SchemaChangeEventType.CREATE;
-    return List.of(
-        SchemaChangeEvent.of(
-            type, partition, offset, database, null, statement, table.get(), true));
   }
 
   /** Why the rows of a known table cannot be converted. */

@@ -355,7 +355,7 @@ final class TableTracker {
       Catalog.prepare(session);
       Map<TableId, Optional<TableDefinition>> found =
           Catalog.readWithParents(session, tables, newest::containsKey, unreadable);
-      lastReading = connection.binlogEnd();
+      lastReading = connection.state().binlogEnd();
       found.forEach(this::note);
     } catch (SQLException e) {
       log.warn("Failed to read the definitions of {}: {}", tables, e.getMessage());

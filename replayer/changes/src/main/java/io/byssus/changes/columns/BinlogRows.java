@@ -1,11 +1,9 @@
 package io.byssus.changes.columns;
 
 import com.github.shyiko.mysql.binlog.event.EventType;
-import com.github.shyiko.mysql.binlog.event.RotateEventData;
 import com.github.shyiko.mysql.binlog.event.TableMapEventData;
 import com.github.shyiko.mysql.binlog.event.deserialization.ColumnType;
 import com.github.shyiko.mysql.binlog.event.deserialization.EventDeserializer;
-import com.github.shyiko.mysql.binlog.event.deserialization.RotateEventDataDeserializer;
 import com.github.shyiko.mysql.binlog.event.deserialization.TableMapEventDataDeserializer;
 import com.github.shyiko.mysql.binlog.io.ByteArrayInputStream;
 import io.debezium.config.CommonConnectorConfig.EventProcessingFailureHandlingMode;
@@ -34,16 +32,6 @@ public final class BinlogRows {
             TableMapEventData table = super.deserialize(in);
             tables.put(table.getTableId(), table);
             return table;
-          }
-        });
-    events.setEventDataDeserializer(
-        EventType.ROTATE,
-        new RotateEventDataDeserializer() {
-          @Override
-          public RotateEventData deserialize(ByteArrayInputStream in) throws IOException {
-            // Each file names its tables anew.
-            tables.clear();
-            return super.deserialize(in);
           }
         });
     events.setEventDataDeserializer(EventType.WRITE_ROWS, new Writes(tables));

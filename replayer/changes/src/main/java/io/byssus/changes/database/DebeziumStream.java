@@ -4,8 +4,6 @@ import org.apache.kafka.connect.data.Struct;
 
 /** A stream that also returns Debezium's own records: change envelopes and heartbeats. */
 public interface DebeziumStream extends ChangeStream {
-  /** The topic of Debezium's notifications, which only replayers of earlier releases use. */
-  String NOTIFICATIONS = "notifications";
 
   /** The prefix of Debezium's heartbeat topic, which is never written to Kafka. */
   String HEARTBEATS = "__heartbeats";
