@@ -51,7 +51,7 @@ public abstract class ChunkedCopy implements TableCopy {
   protected ChunkedCopy(CopyRequest request) {
     this.request = request;
     cursor = request.cursor();
-    List<String> parts = Cursors.decode(cursor);
+    List<String> parts = TextLists.decode(cursor);
     if (!parts.isEmpty()) {
       order = parts.get(0);
       lastRead = parts.subList(1, parts.size());
@@ -193,7 +193,7 @@ public abstract class ChunkedCopy implements TableCopy {
   public final Row next() {
     Row row = held.poll();
     if (row != null && held.isEmpty()) {
-      cursor = Cursors.encode(Stream.concat(Stream.of(order), lastRead.stream()).toList());
+      cursor = TextLists.encode(Stream.concat(Stream.of(order), lastRead.stream()).toList());
     }
     return row;
   }

@@ -1,12 +1,9 @@
 package io.byssus.changes.database;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.byssus.keys.TableName;
 import io.byssus.runtime.config.Spelling;
 import io.byssus.tables.TablePatterns;
 import io.byssus.tables.TableSelection;
-import java.net.URLEncoder;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -14,7 +11,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 
 /**
  * Finds the entries of 'leaveOutColumns' and 'maskColumns' that match no column, except those in
@@ -37,9 +33,8 @@ public final class UnmatchedEntries {
 
   /** The value of {@link #OPTIONAL}, in which Kafka Connect expands nothing. */
   public static String encode(List<String> optional) {
-    return optional.stream()
-        .map(entry -> URLEncoder.encode(entry.toLowerCase(Locale.ROOT), UTF_8))
-        .collect(Collectors.joining(","));
+    return TextLists.encode(
+        optional.stream().map(entry -> entry.toLowerCase(Locale.ROOT)).toList());
   }
 
   /** Returns the {@link #problems} of an SQL database. */

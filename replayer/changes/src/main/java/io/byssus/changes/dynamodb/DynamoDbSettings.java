@@ -1,8 +1,7 @@
 package io.byssus.changes.dynamodb;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.byssus.changes.database.ChangeStream;
+import io.byssus.changes.database.TextLists;
 import io.byssus.changes.database.UnmatchedEntries;
 import io.byssus.keys.TableName;
 import io.byssus.tables.ChangeSourceSpec;
@@ -12,8 +11,6 @@ import io.byssus.tables.TablePatterns;
 import io.byssus.tables.dynamodb.DynamoDbClients;
 import io.byssus.tables.dynamodb.DynamoDbOrigin;
 import io.byssus.tables.origin.AwsSettings;
-import java.net.URLDecoder;
-import java.net.URLEncoder;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -22,8 +19,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Writes and reads the connector settings of a DynamoDB source. */
 public final class DynamoDbSettings {
@@ -59,25 +54,17 @@ public final class DynamoDbSettings {
     origin.keyFiles().ifPresent(files -> config.put(KEY_ID, secrets.apply(files.id())));
     origin.keyFiles().ifPresent(files -> config.put(KEY_SECRET, secrets.apply(files.secret())));
     config.put(POLL_INTERVAL, String.valueOf(origin.pollInterval().toMillis()));
-    config.put(TABLES, encoded(spec.tables()));
+    config.put(TABLES, TextLists.encode(spec.tables()));
     if (!spec.excluded().isEmpty()) {
-      config.put(EXCLUDED, encoded(spec.excluded()));
+      config.put(EXCLUDED, TextLists.encode(spec.excluded()));
     }
-    config.put(LEFT_OUT, encoded(spec.leftOut()));
-    config.put(MASKED, encoded(spec.masked()));
+    config.put(LEFT_OUT, TextLists.encode(spec.leftOut()));
+    config.put(MASKED, TextLists.encode(spec.masked()));
     return config;
   }
 
-  /** The encoding also prevents Kafka Connect from expanding a reference in a name. */
-  private static String encoded(List<String> names) {
-    return names.stream().map(n -> URLEncoder.encode(n, UTF_8)).collect(Collectors.joining(","));
-  }
-
   private List<String> list(String setting) {
-    return Stream.of(config.getOrDefault(setting, "").split(","))
-        .filter(name -> !name.isEmpty())
-        .map(name -> URLDecoder.decode(name, UTF_8))
-        .toList();
+    return TextLists.decode(config.getOrDefault(setting, ""));
   }
 
   static TableName table(String name) {

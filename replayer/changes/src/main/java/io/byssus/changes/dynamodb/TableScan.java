@@ -1,11 +1,11 @@
 package io.byssus.changes.dynamodb;
 
 import io.byssus.changes.database.CopyRequest;
-import io.byssus.changes.database.Cursors;
 import io.byssus.changes.database.LogPosition;
 import io.byssus.changes.database.Row;
 import io.byssus.changes.database.SnapshotRate;
 import io.byssus.changes.database.TableCopy;
+import io.byssus.changes.database.TextLists;
 import io.byssus.keys.RowKey;
 import io.byssus.tables.dynamodb.DynamoDbClients;
 import io.byssus.tables.origin.DatabaseException;
@@ -70,7 +70,7 @@ final class TableScan implements TableCopy {
     table = format.table().table();
     pace = new Pace("a page of " + format.table(), interval);
     isWatermark = request.isEmpty();
-    List<String> resumed = Cursors.decode(cursor);
+    List<String> resumed = TextLists.decode(cursor);
     if (resumed.size() == format.keyNames().size() + 1) {
       lastKey = format.key(resumed.subList(1, resumed.size())).orElse(null);
     }
@@ -232,7 +232,7 @@ final class TableScan implements TableCopy {
     if (lastReturned != null) {
       List<String> parts = new ArrayList<>(List.of(table));
       parts.addAll(lastReturned.columns(format.keyNames().size()));
-      cursor = Cursors.encode(parts);
+      cursor = TextLists.encode(parts);
       lastReturned = null;
     }
     return cursor;

@@ -3,6 +3,7 @@ package io.byssus.changes.postgres;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.byssus.changes.database.ChangeStream;
+import io.byssus.changes.database.TextLists;
 import io.byssus.model.XxHash64;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.tables.ChangeSourceSpec;
@@ -11,7 +12,6 @@ import io.byssus.tables.TableSelection;
 import io.byssus.tables.origin.Tls;
 import io.byssus.tables.postgres.PostgresOrigin;
 import java.net.URLDecoder;
-import java.net.URLEncoder;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;
@@ -20,8 +20,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The connector settings of a PostgreSQL source, and the connections that they describe. */
 public final class PostgresSettings {
@@ -72,33 +70,28 @@ public final class PostgresSettings {
     Map<String, String> config = new HashMap<>();
     config.put(ChangeStream.ORIGIN, ORIGIN);
     config.put(ADDRESS, origin.address().toString());
-    config.put(DATABASE, encode(List.of(origin.database())));
-    config.put(USER, encode(List.of(origin.user())));
+    config.put(DATABASE, TextLists.encode(List.of(origin.database())));
+    config.put(USER, TextLists.encode(List.of(origin.user())));
     config.put(PASSWORD, secrets.apply(origin.passwordFile()));
-    origin.publication().ifPresent(name -> config.put(PUBLICATION, encode(List.of(name))));
+    origin
+        .publication()
+        .ifPresent(name -> config.put(PUBLICATION, TextLists.encode(List.of(name))));
     origin.tls().ifPresent(tls -> config.put(TLS, "true"));
     origin
         .tls()
         .flatMap(Tls::certificateFile)
         .ifPresent(file -> config.put(CERTIFICATES, secrets.apply(file)));
-    config.put(TABLES, encode(spec.tables()));
+    config.put(TABLES, TextLists.encode(spec.tables()));
     if (!spec.excluded().isEmpty()) {
-      config.put(EXCLUDED, encode(spec.excluded()));
+      config.put(EXCLUDED, TextLists.encode(spec.excluded()));
     }
-    config.put(LEFT_OUT, encode(spec.leftOut()));
-    config.put(MASKED, encode(spec.masked()));
+    config.put(LEFT_OUT, TextLists.encode(spec.leftOut()));
+    config.put(MASKED, TextLists.encode(spec.masked()));
     return config;
   }
 
-  private static String encode(List<String> texts) {
-    return texts.stream().map(t -> URLEncoder.encode(t, UTF_8)).collect(Collectors.joining(","));
-  }
-
   private List<String> decode(String setting) {
-    return Stream.of(config.getOrDefault(setting, "").split(",", -1))
-        .filter(text -> !text.isEmpty())
-        .map(text -> URLDecoder.decode(text, UTF_8))
-        .toList();
+    return TextLists.decode(config.getOrDefault(setting, ""));
   }
 
   /**
