@@ -179,7 +179,7 @@ record KeyCondition(String sql, List<Object> arguments) {
   }
 
   private static String quoted(Part column) {
-    return "`" + column.name().replace("`", "``") + "`";
+    return Catalog.quoted(column.name());
   }
 
   /** The value of a column with which the server compares by the column's own order. */

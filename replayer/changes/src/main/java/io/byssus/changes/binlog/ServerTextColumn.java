@@ -75,7 +75,7 @@ final class ServerTextColumn {
 
   /** The expression to select; mostly bytes, so that the driver converts nothing. */
   String expression(boolean mysql) {
-    String column = "`" + name.replace("`", "``") + "`";
+    String column = Catalog.quoted(name);
     if (isFloating()) {
       // The plain text of a FLOAT has only six digits, and MySQL rounds a number that it casts.
       return column + " + 0e0";

@@ -1,18 +1,14 @@
 package io.byssus.changes.binlog;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.common.collect.Iterables;
 import io.byssus.changes.columns.Connector;
 import io.byssus.changes.columns.Options;
 import io.byssus.changes.database.ColumnNotice;
+import io.byssus.changes.database.RowJson;
 import io.byssus.changes.database.TableReader;
 import io.byssus.keys.TableName;
 import io.byssus.tables.flow.RowQuery;
 import io.byssus.tables.origin.DatabaseException;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -47,7 +43,6 @@ final class ServerTextReader implements TableReader {
   private static final Set<Integer> NOT_FOUND = Set.of(1049, 1146);
 
   private static final int PING_TIMEOUT_SECONDS = 10;
-  private static final JsonFactory JSON = new JsonFactory();
 
   private final Connector connector;
   private final Predicate<String> excluded;
@@ -78,7 +73,7 @@ final class ServerTextReader implements TableReader {
 
   @Override
   public boolean open(TableName name) throws DatabaseException {
-    table = quoted(name.database()) + "." + quoted(name.table());
+    table = Catalog.quoted(name.database()) + "." + Catalog.quoted(name.table());
     key.clear();
     keyParts.clear();
     columns.clear();
@@ -129,16 +124,12 @@ final class ServerTextReader implements TableReader {
     }
   }
 
-  private static String quoted(String name) {
-    return "`" + name.replace("`", "``") + "`";
-  }
-
   private Connection connection() throws SQLException {
     // The server ends the session while a verification waits for a sink.
     if (connection == null || !connection.isValid(PING_TIMEOUT_SECONDS)) {
       close();
       connection = connector.connect();
-      mysql = !connection.getMetaData().getDatabaseProductVersion().contains("MariaDB");
+      mysql = new ServerState(connection).isMySql();
       try (Statement statement = connection.createStatement()) {
         statement.execute("SET time_zone = '+00:00', sql_mode = 'ALLOW_INVALID_DATES'");
         statement.execute(ServerConnections.READ_COMMITTED);
@@ -188,7 +179,9 @@ final class ServerTextReader implements TableReader {
             query.values(),
             query.collations());
     var order = new StringJoiner(", ", " ORDER BY ", "").setEmptyValue("");
-    query.orderBy().forEach(name -> order.add(quoted(name) + (query.descending() ? " DESC" : "")));
+    query
+        .orderBy()
+        .forEach(name -> order.add(Catalog.quoted(name) + (query.descending() ? " DESC" : "")));
     read(
         new KeyCondition(selected.sql() + order + " LIMIT " + query.limit(), selected.arguments()),
         columns,
@@ -232,17 +225,16 @@ final class ServerTextReader implements TableReader {
   }
 
   private byte[] json(ResultSet row, List<ServerTextColumn> fields) throws SQLException {
-    var bytes = new ByteArrayOutputStream();
-    try (JsonGenerator json = JSON.createGenerator(bytes)) {
-      json.writeStartObject();
-      for (int i = 0; i < fields.size(); i++) {
-        fields.get(i).write(fields.get(i).read(row, key.size() + i + 1), json);
-      }
-      json.writeEndObject();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    List<byte[]> values = new ArrayList<>();
+    for (ServerTextColumn field : fields) {
+      values.add(field.read(row, key.size() + values.size() + 1));
     }
-    return bytes.toByteArray();
+    return RowJson.object(
+        json -> {
+          for (int i = 0; i < fields.size(); i++) {
+            fields.get(i).write(values.get(i), json);
+          }
+        });
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.byssus.changes.columns;
 
 import com.github.shyiko.mysql.binlog.io.ByteArrayInputStream;
+import com.google.common.base.Strings;
 import io.byssus.tables.mysql.MySqlType;
 import java.io.IOException;
 import java.time.Instant;
@@ -127,7 +128,6 @@ final class Times {
   }
 
   private static String digits(long value, int width) {
-    String text = Long.toString(value);
-    return text.length() >= width ? text : "0".repeat(width - text.length()) + text;
+    return Strings.padStart(Long.toString(value), width, '0');
   }
 }

@@ -3,6 +3,7 @@ package io.byssus.changes.columns;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.StringJoiner;
+import java.util.function.Supplier;
 
 /** Writes geometries as the database's own {@code ST_AsText} does. */
 final class WellKnownText {
@@ -57,14 +58,10 @@ final class WellKnownText {
     return list(in, () -> point(in));
   }
 
-  private interface Item {
-    String next();
-  }
-
-  private static String list(ByteBuffer in, Item item) {
+  private static String list(ByteBuffer in, Supplier<String> item) {
     var text = new StringJoiner(",", "(", ")");
     for (int left = in.getInt(); left > 0; left--) {
-      text.add(item.next());
+      text.add(item.get());
     }
     return text.toString();
   }

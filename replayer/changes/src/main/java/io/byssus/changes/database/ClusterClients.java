@@ -1,13 +1,11 @@
 package io.byssus.changes.database;
 
 import io.byssus.client.ByssusClient;
+import io.byssus.definitions.family.LocalTasks;
 import io.byssus.model.Formats;
 import io.byssus.runtime.Await;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.IntSupplier;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -22,7 +20,7 @@ public final class ClusterClients {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   private static final Duration INTERVAL = Duration.ofMillis(20);
-  private static final List<Registration> CLIENTS = new CopyOnWriteArrayList<>();
+  private static final LocalTasks<Registration> CLIENTS = new LocalTasks<>();
 
   private ClusterClients() {}
 
@@ -40,7 +38,7 @@ public final class ClusterClients {
 
     @Override
     public void close() {
-      CLIENTS.remove(this);
+      CLIENTS.remove(connector, this);
     }
   }
 
@@ -48,14 +46,14 @@ public final class ClusterClients {
   public static Registration register(
       Map<String, String> config, ByssusClient client, IntSupplier format) {
     var registration = new Registration(connector(config), client, format);
-    CLIENTS.add(0, registration);
+    CLIENTS.add(registration.connector, registration);
     return registration;
   }
 
   /** Returns the client that was registered last for a connector. */
   public static ByssusClient of(Map<String, String> config) {
     try {
-      return Await.present(TIMEOUT, INTERVAL, () -> find(connector(config)))
+      return Await.present(TIMEOUT, INTERVAL, () -> CLIENTS.get(connector(config)))
           .orElseThrow(
               () -> new ConnectException("this replayer has not loaded the change source yet"))
           .client;
@@ -69,15 +67,10 @@ public final class ClusterClients {
    * block.
    */
   public static int format(Map<String, String> config) {
-    return find(connector(config))
+    return CLIENTS
+        .get(connector(config))
         .map(found -> found.format.getAsInt())
         .orElse(Formats.OLDEST_RUNNING);
-  }
-
-  private static Optional<Registration> find(String connector) {
-    return CLIENTS.stream()
-        .filter(registration -> registration.connector.equals(connector))
-        .findFirst();
   }
 
   private static String connector(Map<String, String> config) {

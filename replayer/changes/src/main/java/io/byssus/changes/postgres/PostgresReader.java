@@ -37,10 +37,6 @@ final class PostgresReader implements TableReader {
   private List<String> keyExpressions;
   private List<String> allExpressions;
 
-  private interface Condition {
-    String sql() throws SQLException;
-  }
-
   PostgresReader(PostgresSettings settings) {
     this.settings = settings;
     catalog = new Catalog(settings);
@@ -54,7 +50,8 @@ final class PostgresReader implements TableReader {
       }
       table = catalog.table(session, name).filter(t -> t.obstacle() == null).orElse(null);
     } catch (SQLException e) {
-      throw failure(e);
+      close();
+      throw Session.failure(e);
     }
     if (table == null) {
       return false;
@@ -163,12 +160,13 @@ final class PostgresReader implements TableReader {
   }
 
   /** Returns the number of rows. */
-  private int read(List<String> expressions, Condition condition, Consumer<String[]> rows)
+  private int read(
+      List<String> expressions, Session.Queries<String> condition, Consumer<String[]> rows)
       throws DatabaseException {
     boolean complete = false;
     try {
       RowCursor cursor =
-          session.cursor(query.select(String.join(", ", expressions), condition.sql()));
+          session.cursor(query.select(String.join(", ", expressions), condition.run()));
       int count = 0;
       for (String[] values = cursor.next(); values != null; values = cursor.next()) {
         rows.accept(values);
@@ -205,11 +203,6 @@ final class PostgresReader implements TableReader {
     } else {
       json.writeString(text);
     }
-  }
-
-  private DatabaseException failure(SQLException e) {
-    close();
-    return Session.failure(e);
   }
 
   @Override
