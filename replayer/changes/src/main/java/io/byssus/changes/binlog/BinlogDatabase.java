@@ -15,16 +15,13 @@ import io.debezium.relational.TableId;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -90,9 +87,7 @@ public final class BinlogDatabase implements Database {
 
   @Override
   public DatabaseCheck check() {
-    var result =
-        new DatabaseCheck(
-            new HashMap<>(), new LinkedHashMap<>(), new ArrayList<>(), new ArrayList<>());
+    var result = new DatabaseCheck();
     try {
       // The driver would take any other text for the name of a file.
       Optional.ofNullable(config.get(CERTIFICATES)).ifPresent(TrustedCertificates::sslContext);
@@ -180,15 +175,10 @@ public final class BinlogDatabase implements Database {
 
   @Override
   public TableReader reader() {
-    return new ServerTextReader(this::connect, columns("column.exclude.list"), columns(MASKED));
-  }
-
-  /** Tests a qualified column name against a setting with regular expressions between commas. */
-  private Predicate<String> columns(String setting) {
-    return Pattern.compile(
-            BinlogSettings.hidingInAnyCase(config).getOrDefault(setting, "").replace(',', '|'),
-            Pattern.CASE_INSENSITIVE)
-        .asMatchPredicate();
+    return new ServerTextReader(
+        this::connect,
+        TableCheck.columns(config, "column.exclude.list"),
+        TableCheck.columns(config, MASKED));
   }
 
   /** Classifies a driver's exception. */

@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -56,8 +57,8 @@ final class TableCheck {
       Set.of("MRG_MYISAM", "FEDERATED", "SPIDER", "CONNECT", "BLACKHOLE");
 
   private final Statement statement;
-  private final List<Pattern> excluded;
-  private final List<Pattern> masked;
+  private final Predicate<String> excluded;
+  private final Function<Table, List<String>> hidingProblems;
   private final BinlogFilter filter;
   private final ChangeTopics topics;
   private final Map<String, Integer> bytesPerCharacter = new HashMap<>();
@@ -67,9 +68,8 @@ final class TableCheck {
   private TableCheck(Statement statement, Map<String, String> config, BinlogFilter filter)
       throws SQLException {
     this.statement = statement;
-    Map<String, String> hiding = BinlogSettings.hidingInAnyCase(config);
-    excluded = patterns(hiding, "column.exclude.list");
-    masked = patterns(hiding, BinlogDatabase.MASKED);
+    excluded = columns(config, "column.exclude.list");
+    hidingProblems = hidingProblems(config);
     this.filter = filter;
     topics = ChangeStream.topics(config);
     Catalog.prepare(statement);
@@ -182,7 +182,7 @@ final class TableCheck {
     List<String> columns = table.map(Table::retrieveColumnNames).orElse(List.of());
     table.ifPresent(t -> result.columns().put(name, new ColumnNotice.Columns("", columns)));
     Optional<String> obstacle = table.flatMap(this::obstacle);
-    table.ifPresent(t -> result.problems().addAll(hidingProblems(t, excluded, masked)));
+    table.ifPresent(t -> result.problems().addAll(hidingProblems.apply(t)));
     if (obstacle.isPresent()) {
       result.leftOut().put(name, obstacle.get());
       return;
@@ -215,7 +215,7 @@ final class TableCheck {
               + ", so the binlog lacks this table's changes; restart the server without that"
               + " option");
     }
-    List<String> hiding = hidingProblems(table, excluded, masked);
+    List<String> hiding = hidingProblems.apply(table);
     if (!hiding.isEmpty()) {
       return Optional.of(String.join("; ", hiding));
     }
@@ -244,7 +244,7 @@ final class TableCheck {
     }
     return table.columns().stream()
         .filter(c -> MySqlType.named(c.typeName()).isEmpty())
-        .filter(c -> !matches(excluded, table.id() + "." + c.name()))
+        .filter(c -> !excluded.test(table.id() + "." + c.name()))
         .findFirst()
         .map(
             c ->
@@ -272,19 +272,18 @@ final class TableCheck {
 
   /** The ways in which the columns to leave out or to mask contradict a table. */
   static Function<Table, List<String>> hidingProblems(Map<String, String> config) {
-    Map<String, String> hiding = BinlogSettings.hidingInAnyCase(config);
-    List<Pattern> excluded = patterns(hiding, "column.exclude.list");
-    List<Pattern> masked = patterns(hiding, BinlogDatabase.MASKED);
+    Predicate<String> excluded = columns(config, "column.exclude.list");
+    Predicate<String> masked = columns(config, BinlogDatabase.MASKED);
     return table -> hidingProblems(table, excluded, masked);
   }
 
   private static List<String> hidingProblems(
-      Table table, List<Pattern> excluded, List<Pattern> masked) {
+      Table table, Predicate<String> excluded, Predicate<String> masked) {
     List<String> problems = new ArrayList<>();
     for (Column column : table.columns()) {
       String name = table.id() + "." + column.name();
-      boolean hidden = matches(masked, name);
-      if (table.isPrimaryKeyColumn(column.name()) && (hidden || matches(excluded, name))) {
+      boolean hidden = masked.test(name);
+      if (table.isPrimaryKeyColumn(column.name()) && (hidden || excluded.test(name))) {
         problems.add(name + " is part of the primary key and cannot be excluded or masked");
       } else if (hidden && !isText(column)) {
         problems.add(
@@ -298,6 +297,12 @@ final class TableCheck {
     return column.charsetName() != null
         && !Set.of(Addresses.INET4, Addresses.INET6).contains(column.charsetName())
         && (column.jdbcType() == Types.VARCHAR || column.typeName().equals("CHAR"));
+  }
+
+  /** Tests a qualified column name against a setting that hides columns. */
+  static Predicate<String> columns(Map<String, String> config, String setting) {
+    List<Pattern> patterns = patterns(BinlogSettings.hidingInAnyCase(config), setting);
+    return name -> matches(patterns, name);
   }
 
   private static boolean matches(List<Pattern> patterns, String name) {

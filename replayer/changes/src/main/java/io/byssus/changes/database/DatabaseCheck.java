@@ -4,6 +4,8 @@ import io.byssus.keys.TableName;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.ControlRecords;
 import io.byssus.tables.TableSelection;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,13 +44,14 @@ public record DatabaseCheck(
   /** Stands between the name of an unreachable database and the driver's message. */
   public static final String NO_CONNECTION = " cannot be queried, because the connection failed: ";
 
-  /** Creates a result without columns. */
-  public DatabaseCheck(
-      Map<String, TableName> tables,
-      Map<TableName, String> leftOut,
-      List<String> problems,
-      List<String> warnings) {
-    this(tables, leftOut, problems, warnings, new LinkedHashMap<>());
+  /** Creates an empty result, to which a check adds its findings. */
+  public DatabaseCheck() {
+    this(
+        new HashMap<>(),
+        new LinkedHashMap<>(),
+        new ArrayList<>(),
+        new ArrayList<>(),
+        new LinkedHashMap<>());
   }
 
   /** Adds a warning if some of the database's tables are skipped as shadow tables. */

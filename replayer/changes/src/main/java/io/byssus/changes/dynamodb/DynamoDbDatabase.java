@@ -8,9 +8,7 @@ import io.byssus.changes.database.UnmatchedEntries;
 import io.byssus.keys.TableName;
 import io.byssus.tables.TablePatterns;
 import io.byssus.tables.dynamodb.DynamoDbClients;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,8 +39,7 @@ public final class DynamoDbDatabase implements Database {
 
   @Override
   public DatabaseCheck check() {
-    checked =
-        new DatabaseCheck(new HashMap<>(), new HashMap<>(), new ArrayList<>(), new ArrayList<>());
+    checked = new DatabaseCheck();
     try (var clients = settings.connect(true)) {
       settings.selected(clients).forEach(name -> check(clients, name));
       checkEntries();

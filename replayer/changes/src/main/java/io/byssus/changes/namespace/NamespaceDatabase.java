@@ -1,7 +1,6 @@
 package io.byssus.changes.namespace;
 
 import io.byssus.changes.database.ChangeStream;
-import io.byssus.changes.database.ClusterClients;
 import io.byssus.changes.database.Database;
 import io.byssus.changes.database.DatabaseCheck;
 import io.byssus.changes.database.TableReader;
@@ -35,20 +34,11 @@ public final class NamespaceDatabase implements Database {
   private final String name;
   private final TableName table;
 
-  /** The namespace of an origin, read by a client that the caller closes. */
-  public NamespaceDatabase(NamespaceOrigin origin, ByssusClient client) {
-    this.client = client;
-    name = origin.name();
-    table = new TableName(NamespaceOrigin.DATABASE, origin.name());
-  }
-
-  /** The namespace of a connector, read by the client in {@link ClusterClients}. */
-  public NamespaceDatabase(Map<String, String> config) {
-    this(config, ClusterClients.of(config));
-  }
-
+  /** The namespace of a connector, read by a client that the caller closes. */
   NamespaceDatabase(Map<String, String> config, ByssusClient client) {
-    this(new NamespaceOrigin(config.get(NAME)), client);
+    this.client = client;
+    name = config.get(NAME);
+    table = new TableName(NamespaceOrigin.DATABASE, name);
   }
 
   /** The connector settings of an origin. */
@@ -58,8 +48,10 @@ public final class NamespaceDatabase implements Database {
 
   @Override
   public DatabaseCheck check() {
-    return new DatabaseCheck(
-        Map.of(table.toString(), table), Map.of(), problem().stream().toList(), new ArrayList<>());
+    var result = new DatabaseCheck();
+    result.tables().put(table.toString(), table);
+    problem().ifPresent(result.problems()::add);
+    return result;
   }
 
   @Override

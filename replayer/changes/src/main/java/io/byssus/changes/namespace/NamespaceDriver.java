@@ -1,5 +1,6 @@
 package io.byssus.changes.namespace;
 
+import io.byssus.changes.database.ClusterClients;
 import io.byssus.changes.database.Database;
 import io.byssus.changes.database.SourceDriver;
 import io.byssus.client.ByssusClient;
@@ -31,7 +32,7 @@ public final class NamespaceDriver implements SourceDriver {
 
   @Override
   public Database database(Map<String, String> config) {
-    return new NamespaceDatabase(config);
+    return new NamespaceDatabase(config, ClusterClients.of(config));
   }
 
   @Override

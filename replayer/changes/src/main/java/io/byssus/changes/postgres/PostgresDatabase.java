@@ -9,10 +9,8 @@ import io.byssus.keys.TableName;
 import io.byssus.runtime.certs.TrustedCertificates;
 import io.byssus.tables.TableSelection;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,9 +47,7 @@ public final class PostgresDatabase implements Database {
 
   @Override
   public DatabaseCheck check() {
-    var result =
-        new DatabaseCheck(
-            new HashMap<>(), new LinkedHashMap<>(), new ArrayList<>(), new ArrayList<>());
+    var result = new DatabaseCheck();
     try {
       settings.certificates().ifPresent(TrustedCertificates::sslContext);
     } catch (IllegalArgumentException e) {
