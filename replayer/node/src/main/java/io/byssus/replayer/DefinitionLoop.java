@@ -13,7 +13,6 @@ import io.byssus.proto.internal.v1.Cluster;
 import io.byssus.replayer.connect.ConnectHost;
 import io.byssus.replayer.connect.ConnectSettings;
 import io.byssus.replayer.connect.ConnectorName;
-import io.byssus.replayer.connect.ConnectorState;
 import io.byssus.replayer.connect.SecretFiles;
 import io.byssus.replayer.freshness.FreshnessLoop;
 import io.byssus.replayer.guard.ProcessGuard;
@@ -236,8 +235,7 @@ final class DefinitionLoop implements AutoCloseable {
         client,
         parts.controlPlane(),
         connector ->
-            status(
-                parts.connect().state(new ConnectorName(generation.connectorOwner(), connector))),
+            parts.connect().state(new ConnectorName(generation.connectorOwner(), connector)),
         secret -> SecretFiles.read(parts.config().secrets(), secret),
         parts.metrics(),
         parts.config().caches(),
@@ -246,11 +244,6 @@ final class DefinitionLoop implements AutoCloseable {
         reportChanged,
         classes,
         parts.config().extraThreads());
-  }
-
-  private static ReplayerContext.ConnectorStatus status(ConnectorState state) {
-    return new ReplayerContext.ConnectorStatus(
-        state.running(), state.nodeId(), state.error(), state.ofWorker());
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.byssus.replayer.connect;
 
 import io.byssus.clustermap.Backoff;
 import io.byssus.clustermap.PeerCredentials;
+import io.byssus.definitions.family.ReplayerContext.ConnectorStatus;
 import io.byssus.runtime.ServiceLoop;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
@@ -85,18 +86,18 @@ public final class ConnectHost implements AutoCloseable {
   }
 
   /** What is known of a connector. */
-  public ConnectorState state(ConnectorName connector) {
-    ConnectorState state = reportedState(connector);
+  public ConnectorStatus state(ConnectorName connector) {
+    ConnectorStatus state = reportedState(connector);
     // A blocked task keeps the status RUNNING if its previous worker was killed.
     return state.error().isEmpty()
-        ? new ConnectorState(state.running(), state.nodeId(), transactions.obstacle(), true)
+        ? new ConnectorStatus(state.running(), state.nodeId(), transactions.obstacle(), true)
         : state;
   }
 
-  private ConnectorState reportedState(ConnectorName connector) {
+  private ConnectorStatus reportedState(ConnectorName connector) {
     Optional<ConnectWorker> running = worker.filter(ConnectWorker::ready);
     if (running.isEmpty()) {
-      return new ConnectorState(
+      return new ConnectorStatus(
           false, "", fault.isEmpty() ? "" : "Kafka Connect failed to start: " + fault, true);
     }
     WantedConnectors connectors = wanted;
@@ -110,7 +111,7 @@ public final class ConnectHost implements AutoCloseable {
         || !ConnectorPlanner.named(name, configuration).equals(present.get(name))) {
       // What runs, if anything does, is not what is asked for.
       lastErrors.remove(name);
-      return new ConnectorState(false, "", refusal);
+      return new ConnectorStatus(false, "", refusal, false);
     }
     lastErrors.keySet().retainAll(present.keySet());
     return running
@@ -118,18 +119,18 @@ public final class ConnectHost implements AutoCloseable {
         .status(name)
         .map(ConnectorStates::of)
         .map(state -> withLastError(name, state))
-        .orElse(new ConnectorState(false, "", refusal));
+        .orElse(new ConnectorStatus(false, "", refusal, false));
   }
 
   /** Kafka Connect forgets an error when it restarts the task; it holds until the task runs. */
-  private ConnectorState withLastError(String connector, ConnectorState state) {
+  private ConnectorStatus withLastError(String connector, ConnectorStatus state) {
     if (!state.error().isEmpty()) {
       lastErrors.put(connector, state.error());
     } else if (state.running()) {
       lastErrors.remove(connector);
     }
-    return new ConnectorState(
-        state.running(), state.nodeId(), lastErrors.getOrDefault(connector, ""));
+    return new ConnectorStatus(
+        state.running(), state.nodeId(), lastErrors.getOrDefault(connector, ""), false);
   }
 
   /** Whether no connector of an owner is left, as far as this process can know. */

@@ -1,6 +1,7 @@
 package io.byssus.replayer.connect;
 
 import io.byssus.clustermap.Backoff;
+import io.byssus.definitions.family.ReplayerContext.ConnectorStatus;
 import io.byssus.replayer.connect.ConnectorPlanner.Put;
 import io.byssus.replayer.connect.ConnectorPlanner.Restart;
 import io.byssus.replayer.connect.ConnectorPlanner.SetStopped;
@@ -106,7 +107,7 @@ final class ConnectorKeeper {
       log.warn(
           "Restarting a failed connector: connector={} reason=\"{}\"",
           step.connector(),
-          worker.status(step.connector()).map(ConnectorStates::of).map(ConnectorState::error));
+          worker.status(step.connector()).map(ConnectorStates::of).map(ConnectorStatus::error));
     } else {
       log.info(
           "Updating a connector: connector={} step={}",

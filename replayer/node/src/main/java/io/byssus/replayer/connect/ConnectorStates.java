@@ -1,6 +1,6 @@
 package io.byssus.replayer.connect;
 
-import java.util.ArrayList;
+import io.byssus.definitions.family.ReplayerContext.ConnectorStatus;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -22,7 +22,7 @@ final class ConnectorStates {
   }
 
   /** The state in the words of replayers. */
-  static ConnectorState of(ConnectorStateInfo info) {
+  static ConnectorStatus of(ConnectorStateInfo info) {
     boolean running =
         !info.tasks().isEmpty()
             && info.tasks().stream().allMatch(task -> task.state().equals(RUNNING));
@@ -34,14 +34,11 @@ final class ConnectorStates {
             .orElse("");
     String worker =
         info.tasks().isEmpty() ? info.connector().workerId() : info.tasks().get(0).workerId();
-    return new ConnectorState(running, worker, error);
+    return new ConnectorStatus(running, worker, error, false);
   }
 
   private static Stream<AbstractState> parts(ConnectorStateInfo info) {
-    List<AbstractState> parts = new ArrayList<>();
-    parts.add(info.connector());
-    parts.addAll(info.tasks());
-    return parts.stream();
+    return Stream.concat(Stream.of(info.connector()), info.tasks().stream());
   }
 
   /** What a stack trace begins with, and the cause at its bottom, which is mostly the one. */

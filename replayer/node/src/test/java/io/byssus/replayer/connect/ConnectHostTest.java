@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.definitions.family.ReplayerContext.ConnectorStatus;
 import io.byssus.kafka.EmbeddedKafka;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
@@ -69,7 +70,7 @@ class ConnectHostTest {
       try (first) {
         first.want(connectors, Set.of(), 5);
         second.want(connectors, Set.of(), 5);
-        awaitStates(second, connectors, ConnectorState::running);
+        awaitStates(second, connectors, ConnectorStatus::running);
         assertEquals(
             Set.of("one", "two"),
             Set.copyOf(
@@ -187,7 +188,7 @@ class ConnectHostTest {
     }
     try (var replayer = new TestReplayer(name, "one", clients, folder.resolve("secrets"))) {
       replayer.want(connectors, Set.of(), 40);
-      awaitStates(replayer, connectors, ConnectorState::running);
+      awaitStates(replayer, connectors, ConnectorStatus::running);
       await().atMost(LIMIT).until(() -> Receivers.SETTINGS.size() == 4);
     } finally {
       CollectingSink.VALUES.clear();
@@ -205,7 +206,7 @@ class ConnectHostTest {
             new TestReplayer(
                 "fenced", "one", kafka.bootstrapServers(), folder.resolve("secrets"))) {
       replayer.want(connectors, Set.of(), 20);
-      awaitStates(replayer, connectors, ConnectorState::running);
+      awaitStates(replayer, connectors, ConnectorStatus::running);
       admin.fenceProducers(List.of("connect-cluster-fenced.connect")).all().get();
       NumberSource.broken = true;
       awaitStates(replayer, connectors, s -> s.error().contains("the numbers are out"));
@@ -225,14 +226,14 @@ class ConnectHostTest {
     Path secrets = folder.resolve("secrets");
     try (var replayer = new TestReplayer("frozen", "one", kafka.bootstrapServers(), secrets)) {
       replayer.want(frozen, Set.of(), 11);
-      awaitStates(replayer, frozen, ConnectorState::running);
+      awaitStates(replayer, frozen, ConnectorStatus::running);
       await().atMost(LIMIT).until(() -> !values("numbers-frozen").isEmpty());
     }
     var starts = new AtomicInteger();
     NumberSource.onStart = starts::incrementAndGet;
     try (var replayer = new TestReplayer("frozen", "one", kafka.bootstrapServers(), secrets)) {
       replayer.wantBesideFrozen(other, "counter", 12);
-      awaitStates(replayer, other, ConnectorState::running);
+      awaitStates(replayer, other, ConnectorStatus::running);
       assertEquals(0, starts.get());
 
       int before = values("numbers-frozen").size();
@@ -306,19 +307,19 @@ class ConnectHostTest {
   private static void awaitStates(
       TestReplayer replayer,
       Map<String, Map<String, Map<String, String>>> connectors,
-      Predicate<ConnectorState> test) {
+      Predicate<ConnectorStatus> test) {
     await()
         .atMost(LIMIT)
         .untilAsserted(
             () -> {
               for (String owner : connectors.keySet()) {
-                ConnectorState state = state(replayer, connectors, owner);
+                ConnectorStatus state = state(replayer, connectors, owner);
                 assertTrue(test.test(state), owner + " " + state);
               }
             });
   }
 
-  private static ConnectorState state(
+  private static ConnectorStatus state(
       TestReplayer replayer,
       Map<String, Map<String, Map<String, String>>> connectors,
       String owner) {
