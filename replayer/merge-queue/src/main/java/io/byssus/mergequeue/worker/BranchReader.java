@@ -1,6 +1,5 @@
 package io.byssus.mergequeue.worker;
 
-import io.byssus.mergequeue.worker.Git.Result;
 import io.byssus.proto.mergequeue.v1.BranchSeen;
 import io.byssus.proto.mergequeue.v1.Change;
 import io.byssus.proto.mergequeue.v1.GetQueueResponse;
@@ -103,15 +102,12 @@ final class BranchReader {
   }
 
   private List<String> steps(String tip, String head) throws GitException, InterruptedException {
-    Result listed =
+    List<String> listed =
         repository
             .git()
-            .run("rev-list", "--first-parent", "--reverse", "--parents", tip + ".." + head);
-    if (!listed.succeeded()) {
-      throw Git.failure("rev-list", listed);
-    }
+            .lines("rev-list", "--first-parent", "--reverse", "--parents", tip + ".." + head);
     List<String> steps = new ArrayList<>();
-    for (String line : listed.lines()) {
+    for (String line : listed) {
       String[] ids = line.split(" ", -1);
       if (steps.isEmpty() && (ids.length < 2 || !ids[1].equals(tip))) {
         // Somebody has merged the branch into another, and made that one the branch.
@@ -128,13 +124,10 @@ final class BranchReader {
   /** The changes that came with a commit: their heads came with it, or it was made of them. */
   private List<Long> changes(String before, String commit, Map<String, Long> heads)
       throws GitException, InterruptedException {
-    Result added = repository.git().run("rev-list", before + ".." + commit);
-    if (!added.succeeded()) {
-      throw Git.failure("rev-list", added);
-    }
+    List<String> added = repository.git().lines("rev-list", before + ".." + commit);
     String printed = repository.git().log(Trailers.FORMAT, List.of(commit), "-1").get(0);
     return Stream.concat(
-            added.lines().stream(),
+            added.stream(),
             Trailers.read(printed).map(Trailers::commits).orElse(List.of()).stream())
         .distinct()
         .filter(heads::containsKey)

@@ -134,10 +134,7 @@ final class CandidateMaker {
     if (merged.errors().contains("unrelated histories")) {
       throw new ConflictException("it has no commit in common with the branch");
     }
-    if (!merged.succeeded()) {
-      throw Git.failure("merge-tree", merged);
-    }
-    return merged.lines().get(0);
+    return merged.orThrow("merge-tree").lines().get(0);
   }
 
   /** Git reads merge attributes from the working tree, so it gets one with only those files. */
@@ -183,12 +180,10 @@ final class CandidateMaker {
     StringBuilder object = new StringBuilder("tree " + tree + "\n");
     parents.forEach(parent -> object.append("parent ").append(parent).append('\n'));
     object.append("author " + author + "\ncommitter " + COMMITTER + " " + date + "\n\n" + message);
-    Result made =
-        git.run(
-            List.of("hash-object", "-t", "commit", "-w", "--stdin"), Map.of(), object.toString());
-    if (!made.succeeded()) {
-      throw Git.failure("hash-object", made);
-    }
-    return made.output().strip();
+    return git.run(
+            List.of("hash-object", "-t", "commit", "-w", "--stdin"), Map.of(), object.toString())
+        .orThrow("hash-object")
+        .output()
+        .strip();
   }
 }

@@ -58,6 +58,14 @@ final class Git {
       return exit == 0;
     }
 
+    /** Returns this result, or throws if the named command has failed. */
+    Result orThrow(String command) throws GitException {
+      if (!succeeded()) {
+        throw failure(command, this);
+      }
+      return this;
+    }
+
     List<String> lines() {
       return output.lines().toList();
     }
@@ -126,11 +134,7 @@ final class Git {
 
   /** The output of a command that has to succeed, without the last line's end. */
   String get(String... arguments) throws GitException, InterruptedException {
-    Result result = run(List.of(arguments), Map.of(), "");
-    if (!result.succeeded()) {
-      throw failure(arguments[0], result);
-    }
-    return result.output().strip();
+    return run(arguments).orThrow(arguments[0]).output().strip();
   }
 
   /** Returns the output lines of a command that has to succeed. */
@@ -144,10 +148,7 @@ final class Git {
     List<String> command =
         new ArrayList<>(List.of("log", "-z", "--date=raw", "--format=" + format, "--stdin"));
     command.addAll(List.of(options));
-    Result listed = run(command, Map.of(), String.join("\n", revisions) + "\n");
-    if (!listed.succeeded()) {
-      throw failure("log", listed);
-    }
+    Result listed = run(command, Map.of(), String.join("\n", revisions) + "\n").orThrow("log");
     return Splitter.on('\0').omitEmptyStrings().splitToList(listed.output());
   }
 
@@ -160,18 +161,15 @@ final class Git {
     Git clone = new Git(folder, LIMIT, restrictions);
     String target = clone.directory.toString();
     // Older git takes the object format of a repository without branches from the environment.
-    Result cloned =
-        run(
+    run(
             List.of("clone", "--quiet", "--no-checkout", "--origin=origin", objects, ".", target),
             Map.of(
                 "GIT_DEFAULT_HASH",
                 get("rev-parse", "--show-object-format"),
                 ALLOW_PROTOCOL,
                 "file"),
-            "");
-    if (!cloned.succeeded()) {
-      throw failure("clone", cloned);
-    }
+            "")
+        .orThrow("clone");
     return clone;
   }
 

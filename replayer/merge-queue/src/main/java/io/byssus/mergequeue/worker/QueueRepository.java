@@ -163,10 +163,7 @@ final class QueueRepository {
 
   /** Shows a commit to systems outside, as a branch beside those of the candidates. */
   void show(String name, String commit) throws GitException, InterruptedException {
-    Result pushed = git.run("push", "--quiet", "--force", "origin", commit + ":" + refs + name);
-    if (!pushed.succeeded()) {
-      throw Git.failure("push", pushed);
-    }
+    git.get("push", "--quiet", "--force", "origin", commit + ":" + refs + name);
   }
 
   /** Whether the repository takes a commit that it has, at a ref that is deleted again. */

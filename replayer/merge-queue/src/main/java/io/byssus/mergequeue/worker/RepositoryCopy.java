@@ -104,11 +104,7 @@ final class RepositoryCopy {
   /** Refs of the repository, with their commits. */
   Map<String, String> remoteRefs(String pattern) throws GitException, InterruptedException {
     Map<String, String> found = new HashMap<>();
-    Result listed = git.run("ls-remote", "origin", pattern);
-    if (!listed.succeeded()) {
-      throw Git.failure("ls-remote", listed);
-    }
-    for (String line : listed.lines()) {
+    for (String line : git.lines("ls-remote", "origin", pattern)) {
       String[] parts = line.split("\t", 2);
       found.put(parts[1], parts[0]);
     }
@@ -140,10 +136,8 @@ final class RepositoryCopy {
       throw Git.failure("fetch", fetched);
     }
     // Some servers give no commit by its id alone.
-    Result all = fetch(List.of("+refs/heads/*:refs/origin/*", "+" + refs + "*:refs/candidates/*"));
-    if (!all.succeeded()) {
-      throw Git.failure("fetch", all);
-    }
+    fetch(List.of("+refs/heads/*:refs/origin/*", "+" + refs + "*:refs/candidates/*"))
+        .orThrow("fetch");
     return has(commit);
   }
 
@@ -171,10 +165,7 @@ final class RepositoryCopy {
 
   /** Mirrors the repository's tags, from which many builds derive their version. */
   void fetchTags() throws GitException, InterruptedException {
-    Result fetched = fetch(List.of("+refs/tags/*:refs/tags/*"));
-    if (!fetched.succeeded()) {
-      throw Git.failure("fetch", fetched);
-    }
+    fetch(List.of("+refs/tags/*:refs/tags/*")).orThrow("fetch");
   }
 
   /** One at a time: two would lock each other out of the same refs. */
