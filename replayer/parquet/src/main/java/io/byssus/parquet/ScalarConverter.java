@@ -142,7 +142,7 @@ final class ScalarConverter extends PrimitiveConverter {
     }
     buffer.order(ByteOrder.LITTLE_ENDIAN);
     if (type instanceof Float16LogicalTypeAnnotation) {
-      return float16(buffer.getShort());
+      return Float.float16ToFloat(buffer.getShort());
     }
     if (type instanceof IntervalLogicalTypeAnnotation) {
       Map<String, Object> interval = new LinkedHashMap<>();
@@ -168,18 +168,5 @@ final class ScalarConverter extends PrimitiveConverter {
     // For very late dates Spark's conversion overflows, and the same overflow here reverses it.
     long micros = (julianDay - JULIAN_DAY_OF_1970) * MICROS_PER_DAY + nanosOfDay / 1_000;
     return Instant.EPOCH.plus(micros, ChronoUnit.MICROS).plusNanos(nanosOfDay % 1_000);
-  }
-
-  /** IEEE 754 half precision, which the JDK converts only from Java 20. */
-  private static float float16(short bits) {
-    int exponent = (bits >> 10) & 0x1F;
-    int fraction = bits & 0x3FF;
-    float magnitude =
-        switch (exponent) {
-          case 0 -> Math.scalb((float) fraction, -24);
-          case 0x1F -> fraction == 0 ? Float.POSITIVE_INFINITY : Float.NaN;
-          default -> Math.scalb((float) (fraction | 0x400), exponent - 25);
-        };
-    return bits < 0 ? -magnitude : magnitude;
   }
 }

@@ -2,16 +2,13 @@ package io.byssus.mergequeue.github;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.google.common.hash.Hashing;
 import io.byssus.mergequeue.state.ChangeFields;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
-import java.util.HexFormat;
 import java.util.Optional;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /** A webhook delivery that may concern the queue. */
 sealed interface Webhook {
@@ -37,18 +34,12 @@ sealed interface Webhook {
    * @param signature the header {@code X-Hub-Signature-256}
    */
   static boolean isSigned(byte[] body, String signature, String secret) {
-    try {
-      Mac mac = Mac.getInstance("HmacSHA256");
-      mac.init(new SecretKeySpec(secret.getBytes(StandardCharsets.UTF_8), "HmacSHA256"));
-      String expected = "sha256=" + HexFormat.of().formatHex(mac.doFinal(body));
-      // Takes as long for every wrong one.
-      return signature != null
-          && MessageDigest.isEqual(
-              expected.getBytes(StandardCharsets.UTF_8),
-              signature.getBytes(StandardCharsets.UTF_8));
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this Java runtime does not provide HmacSHA256", e);
-    }
+    String expected =
+        "sha256=" + Hashing.hmacSha256(secret.getBytes(StandardCharsets.UTF_8)).hashBytes(body);
+    // Takes as long for every wrong one.
+    return signature != null
+        && MessageDigest.isEqual(
+            expected.getBytes(StandardCharsets.UTF_8), signature.getBytes(StandardCharsets.UTF_8));
   }
 
   /**

@@ -1,6 +1,5 @@
 package io.byssus.mergequeue.run;
 
-import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -52,11 +51,7 @@ final class Waiters {
 
   /** Asks all. */
   synchronized void ask(long nowNanos) {
-    for (Iterator<Waiter<?>> each = waiting.iterator(); each.hasNext(); ) {
-      if (each.next().ask(nowNanos)) {
-        each.remove();
-      }
-    }
+    waiting.removeIf(waiter -> waiter.ask(nowNanos));
   }
 
   synchronized void fail(RuntimeException reason) {

@@ -2,7 +2,6 @@ package io.byssus.mergequeue.state;
 
 import io.byssus.proto.mergequeue.v1.Change;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -31,8 +30,7 @@ final class LandingOrder {
 
   static List<Change> of(Map<Long, Change> waiting, Comparator<Change> rank) {
     var order = new LandingOrder(waiting);
-    Collection<Change> changes = waiting.values();
-    changes.stream().sorted(rank).forEach(order::place);
+    waiting.values().stream().sorted(rank).forEach(order::place);
     return order.order;
   }
 
@@ -43,8 +41,6 @@ final class LandingOrder {
         next = waiting.get(next.getNeeds())) {
       stack.add(next);
     }
-    for (int i = stack.size() - 1; i >= 0; i--) {
-      order.add(stack.get(i));
-    }
+    order.addAll(stack.reversed());
   }
 }
