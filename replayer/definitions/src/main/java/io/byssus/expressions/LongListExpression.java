@@ -31,12 +31,10 @@ public final class LongListExpression {
   private final CelExpression rest;
   private final List<Operand> operands;
 
-  /** Prepares an expression whose variable {@code list} is the long list. */
-  public LongListExpression(CelExpression expression, String list) {
-    this(expression, list, UnaryOperator.identity());
-  }
-
-  /** As above; {@code rewrite} is applied to each part, because it would hide the list's uses. */
+  /**
+   * Prepares an expression whose variable {@code list} is the long list. {@code rewrite} is applied
+   * to each part, because it would hide the list's uses.
+   */
   public LongListExpression(
       CelExpression expression, String list, UnaryOperator<CelExpression> rewrite) {
     ListOperands split = new ListOperands(expression, list, rewrite);

@@ -76,7 +76,8 @@ final class LongListExpressionTest {
 
   private static Object evaluate(String text, int items, int itemBytes) {
     List<?> list = IntStream.range(0, items).mapToObj(n -> Map.of("n", (long) n)).toList();
-    return evaluate(new LongListExpression(compile(text), CelExpression.JOINED), list, itemBytes);
+    return evaluate(
+        new LongListExpression(compile(text), CelExpression.JOINED, part -> part), list, itemBytes);
   }
 
   private static String outcome(Supplier<Object> evaluation) {
@@ -102,7 +103,8 @@ final class LongListExpressionTest {
     Map<String, CelExpression> whole = new HashMap<>();
     Map<String, LongListExpression> split = new HashMap<>();
     EXPRESSIONS.lines().forEach(text -> whole.put(text, compile(text)));
-    whole.forEach((text, one) -> split.put(text, new LongListExpression(one, "joined")));
+    whole.forEach(
+        (text, one) -> split.put(text, new LongListExpression(one, "joined", part -> part)));
     RandomRuns.of("long lists against CEL", 100, 5_000)
         .run(
             seed -> {

@@ -3,9 +3,7 @@ package io.byssus.parquet;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.channels.SeekableByteChannel;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,18 +48,11 @@ public final class ParquetFile implements Closeable {
   }
 
   /**
-   * Opens a file and reads its footer.
+   * Takes ownership of a channel and reads the footer. A channel throws {@link
+   * UncheckedIOException} for a failure that must not be reported as damage.
    *
    * @throws UnreadableParquetException if the footer is invalid, or declares encryption or an
    *     unsupported codec
-   */
-  public static ParquetFile open(Path path) throws IOException {
-    return open(FileChannel.open(path));
-  }
-
-  /**
-   * Like {@link #open(Path)}, and takes ownership of the channel. A channel throws {@link
-   * UncheckedIOException} for a failure that must not be reported as damage.
    */
   public static ParquetFile open(SeekableByteChannel file) throws IOException {
     try {

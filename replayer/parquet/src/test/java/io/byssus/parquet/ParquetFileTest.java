@@ -213,7 +213,7 @@ class ParquetFileTest {
 
   private static List<Map<String, Object>> read(Path path) throws IOException {
     List<Map<String, Object>> rows = new ArrayList<>();
-    try (ParquetFile file = ParquetFile.open(path)) {
+    try (ParquetFile file = ParquetFile.open(Files.newByteChannel(path))) {
       for (Optional<Map<String, Object>> row = file.next(); row.isPresent(); row = file.next()) {
         rows.add(row.get());
       }
