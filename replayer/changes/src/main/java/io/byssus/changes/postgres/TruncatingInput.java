@@ -1,11 +1,11 @@
 package io.byssus.changes.postgres;
 
+import io.byssus.runtime.LibraryField;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.lang.reflect.Field;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.sql.Connection;
@@ -25,6 +25,8 @@ final class TruncatingInput extends InputStream {
   private static final int BUFFER_BYTES = 8192;
   private static final int TIMEOUT_MILLIS = 60_000;
   private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
+  private static final LibraryField STREAM = new LibraryField(QueryExecutorBase.class, "pgStream");
+  private static final LibraryField INPUT = new LibraryField(PGStream.class, "pgInput");
 
   private final DataInputStream in;
   private final Socket socket;
@@ -46,19 +48,14 @@ final class TruncatingInput extends InputStream {
   /** Filters the input of an idle connection. The driver has no public hook above TLS. */
   static void install(Connection connection, WireFormat format) throws SQLException {
     try {
-      Field streamField = QueryExecutorBase.class.getDeclaredField("pgStream");
-      Field inputField = PGStream.class.getDeclaredField("pgInput");
-      streamField.setAccessible(true);
-      inputField.setAccessible(true);
-      var stream =
-          (PGStream) streamField.get(connection.unwrap(BaseConnection.class).getQueryExecutor());
-      InputStream plain = ((VisibleBufferedInputStream) inputField.get(stream)).getWrapped();
+      var executor = connection.unwrap(BaseConnection.class).getQueryExecutor();
+      var stream = (PGStream) STREAM.get(executor).orElseThrow();
+      InputStream plain =
+          ((VisibleBufferedInputStream) INPUT.get(stream).orElseThrow()).getWrapped();
       var filter = new TruncatingInput(plain, stream.getSocket(), format);
-      inputField.set(stream, new VisibleBufferedInputStream(filter, BUFFER_BYTES));
+      INPUT.set(stream, new VisibleBufferedInputStream(filter, BUFFER_BYTES));
       // The new input does not know the timeout yet.
       stream.setNetworkTimeout(stream.getNetworkTimeout());
-    } catch (ReflectiveOperationException e) {
-      throw new LinkageError("this version of the PostgreSQL driver is not supported", e);
     } catch (IOException e) {
       throw new SQLException(e.getMessage(), "08006", e);
     }
