@@ -1,11 +1,10 @@
 package io.byssus.engine.streams;
 
+import com.google.common.reflect.Reflection;
 import io.byssus.engine.OffsetBackup;
 import io.byssus.runtime.kafka.KafkaClients;
-import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -96,7 +95,7 @@ public final class BackupClients implements KafkaClientSupplier {
   public Producer<byte[], byte[]> getProducer(Map<String, Object> config) {
     Producer<byte[], byte[]> producer = kafka.producer(clientId(config), config);
     var commits = new RepeatedCommits();
-    return proxy(
+    return Reflection.newProxy(
         Producer.class,
         (proxy, method, args) -> {
           switch (method.getName()) {
@@ -133,7 +132,7 @@ public final class BackupClients implements KafkaClientSupplier {
     var gated = new GatedConsumer(consumer, gate);
     Optional<StreamThreads> threads =
         Optional.ofNullable((StreamThreads) config.get(StreamThreads.SETTING));
-    return proxy(
+    return Reflection.newProxy(
         Consumer.class,
         (proxy, method, args) -> {
           if (method.getName().equals("poll")) {
@@ -253,10 +252,6 @@ public final class BackupClients implements KafkaClientSupplier {
 
   private static String clientId(Map<String, Object> config) {
     return (String) config.get("client.id");
-  }
-
-  private static <T> T proxy(Class<T> type, InvocationHandler handler) {
-    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
   }
 
   private static Object invoke(Object client, Method method, Object[] args) throws Throwable {

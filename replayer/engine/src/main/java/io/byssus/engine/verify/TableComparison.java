@@ -1,5 +1,6 @@
 package io.byssus.engine.verify;
 
+import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import io.byssus.engine.verify.Differences.Kind;
@@ -197,7 +198,7 @@ public final class TableComparison {
     for (int round = 0; round < MOST_ROUNDS && !open.isEmpty(); round++) {
       window.begin(open);
       Map<RowKey, ByteString> right = new HashMap<>();
-      for (List<RowKey> page : pages(open)) {
+      for (List<RowKey> page : Lists.partition(List.copyOf(open), PAGE)) {
         if (!read(
             () ->
                 rows.withKeys(
@@ -228,24 +229,14 @@ public final class TableComparison {
     return right.equals(mirrored) ? Optional.empty() : Optional.of(Kind.DIFFERENT);
   }
 
-  private static List<List<RowKey>> pages(Set<RowKey> keys) {
-    List<RowKey> all = List.copyOf(keys);
-    List<List<RowKey>> pages = new ArrayList<>();
-    for (int begin = 0; begin < all.size(); begin += PAGE) {
-      pages.add(all.subList(begin, Math.min(all.size(), begin + PAGE)));
-    }
-    return pages;
-  }
-
   /** Repairs rows by snapshots, which every mirror of the table gets. */
   public static Repair bySnapshots(KafkaClients kafka, ChangeTopics topics, TableName table) {
     return keys -> {
-      List<SnapshotRequest> requests = new ArrayList<>();
       List<String> all = keys.stream().map(RowKey::partitionKey).distinct().toList();
-      for (int i = 0; i < all.size(); i += SnapshotRequest.MAX_KEYS) {
-        List<String> some = all.subList(i, Math.min(all.size(), i + SnapshotRequest.MAX_KEYS));
-        requests.add(new SnapshotRequest(Optional.of(table), some));
-      }
+      List<SnapshotRequest> requests =
+          Lists.partition(all, SnapshotRequest.MAX_KEYS).stream()
+              .map(some -> new SnapshotRequest(Optional.of(table), some))
+              .toList();
       new SnapshotRequests(kafka).add(topics, requests);
     };
   }

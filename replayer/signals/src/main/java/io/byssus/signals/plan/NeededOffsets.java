@@ -1,6 +1,7 @@
 package io.byssus.signals.plan;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
 import io.byssus.engine.OffsetBackup;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
@@ -166,12 +167,8 @@ public final class NeededOffsets {
 
   public static Map<TopicPartition, Long> timestamps(
       Topics topics, List<TopicPartition> partitions, OffsetSpec spec) {
-    Map<TopicPartition, OffsetSpec> request = new HashMap<>();
-    partitions.forEach(partition -> request.put(partition, spec));
-    Map<TopicPartition, ListOffsetsResultInfo> found =
-        Topics.get(topics.admin().listOffsets(request).all(), "read offsets of " + partitions);
-    Map<TopicPartition, Long> timestamps = new HashMap<>();
-    found.forEach((partition, info) -> timestamps.put(partition, info.timestamp()));
-    return timestamps;
+    var found = topics.admin().listOffsets(Maps.toMap(partitions, _ -> spec)).all();
+    return Maps.transformValues(
+        Topics.get(found, "read offsets of " + partitions), ListOffsetsResultInfo::timestamp);
   }
 }

@@ -1,6 +1,6 @@
 package io.byssus.signals.plan;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static io.byssus.engine.letters.DeadLetterReader.header;
 
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.TopicReader;
@@ -8,9 +8,7 @@ import io.byssus.runtime.kafka.Topics;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.header.Header;
 
 /** Detects a history whose files do not have the form of the events, such as other column names. */
 record UnreadableHistory(Topics topics, KafkaClients kafka, String deadLetters) {
@@ -47,10 +45,5 @@ record UnreadableHistory(Topics topics, KafkaClients kafka, String deadLetters) 
               whole ? topics.ends(topics.partitions(history)) : reached,
               event -> events.incrementAndGet() < 2 * unreadable.get());
     }
-  }
-
-  private static String header(ConsumerRecord<?, ?> letter, String name) {
-    Header header = letter.headers().lastHeader(name);
-    return header == null || header.value() == null ? "" : new String(header.value(), UTF_8);
   }
 }
