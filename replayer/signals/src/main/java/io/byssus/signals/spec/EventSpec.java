@@ -37,6 +37,16 @@ public sealed interface EventSpec extends ReadsTopics, DerivedTable
     return tables().stream().anyMatch(table -> table.condition().isPresent());
   }
 
+  /** What a session or an Aggregate computes, in addition to the count. */
+  default List<SessionValue> values() {
+    return List.of();
+  }
+
+  /** The key by which an Aggregate groups events, in CEL; empty if that is their user. */
+  default Optional<String> by() {
+    return Optional.empty();
+  }
+
   /** The mode that a definition which {@link #followsRows} sets; empty if it sets none. */
   default Optional<Atomicity> atomicity() {
     return Optional.empty();

@@ -52,8 +52,6 @@ public final class KeyedEvents {
 
   /** Whether a definition identifies a topic's events by their Kafka timestamp or position. */
   public static boolean countsCopies(EventSpec spec, String topic) {
-    Optional<String> by =
-        spec instanceof AggregateSpec aggregate ? aggregate.by() : Optional.empty();
     return spec.sources().stream()
         .filter(source -> source.topic().equals(topic))
         .flatMap(
@@ -62,7 +60,7 @@ public final class KeyedEvents {
                     source.user(),
                     source.time().expression(),
                     source.id().orElse(""),
-                    by.orElse("")))
+                    spec.by().orElse("")))
         .anyMatch(VARYING.asPredicate());
   }
 }

@@ -11,7 +11,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -52,36 +51,30 @@ public final class SpecColumns {
 
   /** How each expression uses the rows of a source. */
   public static List<FieldPaths> uses(EventSpec spec, EventSource source) {
-    Optional<String> by =
-        spec instanceof AggregateSpec aggregate ? aggregate.by() : Optional.empty();
-    List<String> expressions = new ArrayList<>(List.of(source.where(), by.orElse(source.user())));
+    List<String> expressions =
+        new ArrayList<>(List.of(source.where(), spec.by().orElse(source.user())));
     source.table().flatMap(TableSource::condition).ifPresent(expressions::add);
     source.id().ifPresent(expressions::add);
     if (source.mode() == TableSource.Mode.ROWS) {
       expressions.add(source.time().expression());
     }
+    spec.values().forEach(value -> expressions.add(value.of()));
     List<FieldPaths> uses = new ArrayList<>();
-    switch (spec) {
-      case AggregateSpec aggregate ->
-          aggregate.values().forEach(value -> expressions.add(value.of()));
-      case SessionSpec session -> session.values().forEach(value -> expressions.add(value.of()));
-      case SegmentSpec segment -> {
-        expressions.add(segment.enter());
-        segment.exit().ifPresent(expressions::add);
+    if (spec instanceof SegmentSpec segment) {
+      expressions.add(segment.enter());
+      segment.exit().ifPresent(expressions::add);
+    } else if (spec instanceof SignalSpec signal) {
+      var value =
+          new CelExpression(
+              signal.value(),
+              Stream.concat(TableSource.ROW_VARIABLES.stream(), Stream.of(SignalSpec.JOINED))
+                  .toList());
+      if (signal.events().contains(source)) {
+        uses.add(new FieldPaths(value, CelExpression.EVENT));
+        signal.join().map(SignalJoin::to).ifPresent(expressions::add);
       }
-      case SignalSpec signal -> {
-        var value =
-            new CelExpression(
-                signal.value(),
-                Stream.concat(TableSource.ROW_VARIABLES.stream(), Stream.of(SignalSpec.JOINED))
-                    .toList());
-        if (signal.events().contains(source)) {
-          uses.add(new FieldPaths(value, CelExpression.EVENT));
-          signal.join().map(SignalJoin::to).ifPresent(expressions::add);
-        }
-        if (signal.join().filter(join -> join.source().equals(source)).isPresent()) {
-          uses.add(new FieldPaths(value, SignalSpec.JOINED));
-        }
+      if (signal.join().filter(join -> join.source().equals(source)).isPresent()) {
+        uses.add(new FieldPaths(value, SignalSpec.JOINED));
       }
     }
     for (String text : expressions) {

@@ -50,7 +50,7 @@ public final class TypeWarnings {
     }
     if (built.isEmpty()) {
       EventSpec typed = SpecTypes.apply(spec, Optional.of(now));
-      values(typed).stream()
+      typed.values().stream()
           .filter(value -> differs(value, typed))
           .forEach(value -> warnings.add(ReleasedValues.warning("the value " + value.name())));
       if (typed instanceof AggregateSpec aggregate && aggregate.key().equals(ValueType.DECIMAL)) {
@@ -76,23 +76,15 @@ public final class TypeWarnings {
         };
   }
 
-  private static List<SessionValue> values(EventSpec spec) {
-    if (spec instanceof AggregateSpec aggregate) {
-      return aggregate.values();
-    }
-    return spec instanceof SessionSpec session ? session.values() : List.of();
-  }
-
   /** The fields of a source that the definition's expressions name. */
   private static Set<String> columns(EventSpec spec, EventSource source) {
     List<String> texts = new ArrayList<>(List.of(source.user(), source.where()));
     texts.add(source.time().expression());
     source.id().ifPresent(texts::add);
     source.table().flatMap(TableSource::condition).ifPresent(texts::add);
-    values(spec).forEach(value -> texts.add(value.of()));
-    if (spec instanceof AggregateSpec aggregate) {
-      aggregate.by().ifPresent(texts::add);
-    } else if (spec instanceof SegmentSpec segment) {
+    spec.values().forEach(value -> texts.add(value.of()));
+    spec.by().ifPresent(texts::add);
+    if (spec instanceof SegmentSpec segment) {
       texts.add(segment.enter());
       segment.exit().ifPresent(texts::add);
     } else if (spec instanceof SignalSpec signal) {

@@ -17,7 +17,7 @@ final class AggregateItems implements UserComputation.Keeper {
   private final boolean collectsUnassigned;
 
   AggregateItems(AggregateSpec spec, EventSource source, BooleanSupplier marksFailures) {
-    this.values = SessionValues.of(spec, source, marksFailures);
+    this.values = new SessionValues(spec, source, marksFailures);
     this.collectsUnassigned = spec.collectsUnassigned(source);
     this.by = spec.by().map(text -> new KeyReader("'by'", text, source, Optional.of(spec.key())));
   }

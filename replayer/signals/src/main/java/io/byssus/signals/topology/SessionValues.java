@@ -53,17 +53,12 @@ final class SessionValues {
   /** For each value, the columns that a row must have; none unless the source is a SQL table. */
   private final List<List<String>> columns;
 
-  private SessionValues(
-      List<SessionValue> values,
-      int windows,
-      EventSource source,
-      EventSpec spec,
-      BooleanSupplier marksFailures) {
+  SessionValues(EventSpec spec, EventSource source, BooleanSupplier marksFailures) {
     this.overTable = source.table().isPresent();
     this.ofSession = spec instanceof SessionSpec;
     this.failures = new FailurePolicy(spec, source);
     this.marksFailures = marksFailures;
-    this.values = List.copyOf(values);
+    this.values = spec.values();
     this.expressions =
         values.stream()
             .map(value -> SourceExpression.input(value.of(), source, spec).compiled())
@@ -71,19 +66,12 @@ final class SessionValues {
     boolean fixed = source.table().filter(TableSource::hasFixedColumns).isPresent();
     this.columns =
         values.stream().map(value -> fixed ? columns(value) : List.<String>of()).toList();
+    int windows = spec instanceof AggregateSpec aggregate ? aggregate.windows().size() : 1;
     int listed = values.stream().filter(SessionValues::isList).mapToInt(SessionValue::most).sum();
     long extremes = values.stream().filter(SessionValues::isExtreme).count();
     // The state of a minimum or maximum holds its input twice.
     this.maxListedBytes =
         Limits.MAX_VALUE_BYTES / (windows * (listed + 2 * (int) extremes) + 1) - ENTRY_BYTES;
-  }
-
-  static SessionValues of(SessionSpec spec, EventSource source, BooleanSupplier marksFailures) {
-    return new SessionValues(spec.values(), 1, source, spec, marksFailures);
-  }
-
-  static SessionValues of(AggregateSpec spec, EventSource source, BooleanSupplier marksFailures) {
-    return new SessionValues(spec.values(), spec.windows().size(), source, spec, marksFailures);
   }
 
   /**

@@ -103,7 +103,7 @@ record UserComputation(List<Input> inputs, Rules rules) {
     return of(
         spec,
         source -> {
-          SessionValues values = SessionValues.of(spec, source, marksFailures);
+          var values = new SessionValues(spec, source, marksFailures);
           return event -> kept(event, 0, values.of(event, event.id()));
         },
         Rules.of(spec));
