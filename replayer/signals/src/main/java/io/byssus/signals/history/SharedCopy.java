@@ -134,19 +134,9 @@ public final class SharedCopy implements AutoCloseable {
   /**
    * Creates the Kafka clients.
    *
-   * @param partitions of the topic whose name is also that of the consumer group
+   * @param group the consumer group; several copies into one topic have one each
    * @param copied receives the number of records that this process has copied
    */
-  public SharedCopy(
-      Topics topics,
-      KafkaClients kafka,
-      List<TopicPartition> partitions,
-      Source source,
-      LongConsumer copied) {
-    this(topics, kafka, partitions.get(0).topic(), partitions, source, copied);
-  }
-
-  /** Creates the Kafka clients of one of several copies into a topic, which have a group each. */
   public SharedCopy(
       Topics topics,
       KafkaClients kafka,
@@ -191,11 +181,7 @@ public final class SharedCopy implements AutoCloseable {
   }
 
   /** Whether all parts are copied. */
-  public static boolean isDone(Topics topics, List<TopicPartition> partitions) {
-    return isDone(topics, partitions.get(0).topic(), partitions);
-  }
-
-  private static boolean isDone(Topics topics, String group, List<TopicPartition> partitions) {
+  public static boolean isDone(Topics topics, String group, List<TopicPartition> partitions) {
     return committed(topics, group, partitions).stream().allMatch(Progress::done);
   }
 

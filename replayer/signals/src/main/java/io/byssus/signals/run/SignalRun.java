@@ -125,7 +125,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
     this.clockTopics = context.kafka().topics(context.clusterName(), SignalClock.KAFKA_TIMEOUT);
     this.backup = new OffsetBackup(context.kafka(), context.clusterName(), names.application());
     this.copyLosses = new CopyLosses(names, backup, context);
-    this.environment = new RunEnvironment(context, forgotten, this::time, this::isLoading);
+    this.environment = new RunEnvironment(context, forgotten, this::time, () -> loading);
     environment.use(spec);
     this.eraser = new ResultEraser(names, plan, context, forgotten);
     this.schemas = new SchemaPrefetch(plan);
@@ -227,10 +227,6 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
         .map(SignalClock::time)
         .map(known -> plan.gated() ? known.earliest() : known.time(partition))
         .orElse(Long.MIN_VALUE);
-  }
-
-  private boolean isLoading() {
-    return loading;
   }
 
   @Override

@@ -114,7 +114,7 @@ record SignalSetup(SignalNames names, SignalPlan plan, ReplayerContext context, 
         continue;
       }
 
-      if (SharedCopy.isDone(topics, copies) || isBuilt()) {
+      if (SharedCopy.isDone(topics, history.getValue(), copies) || isBuilt()) {
         continue;
       }
       HistoryFolder folder = new HistoryFolder(context.history());
@@ -125,7 +125,8 @@ record SignalSetup(SignalNames names, SignalPlan plan, ReplayerContext context, 
               .flatMap(source -> source.history().stream())
               .toList();
       var files = new HistoryCopy(topics, context.kafka(), folder, folder.find(patterns));
-      try (var copy = new SharedCopy(topics, context.kafka(), copies, files, copied)) {
+      try (var copy =
+          new SharedCopy(topics, context.kafka(), history.getValue(), copies, files, copied)) {
         copy.run();
       }
     }
@@ -162,11 +163,14 @@ record SignalSetup(SignalNames names, SignalPlan plan, ReplayerContext context, 
       throws InterruptedException {
     List<TopicPartition> work = Topics.partitions(names.inheritance(), 1);
     // The other two conditions outlast the offset that records the end of the copy.
-    if (SharedCopy.isDone(topics, work) || !backup.isEmpty(names.application()) || isBuilt()) {
+    if (SharedCopy.isDone(topics, names.inheritance(), work)
+        || !backup.isEmpty(names.application())
+        || isBuilt()) {
       return;
     }
     var results = new InheritedResults(names, from, plan, context, topics, forgotten);
-    try (var copy = new SharedCopy(topics, context.kafka(), work, results, copied)) {
+    try (var copy =
+        new SharedCopy(topics, context.kafka(), names.inheritance(), work, results, copied)) {
       copy.run();
     }
   }

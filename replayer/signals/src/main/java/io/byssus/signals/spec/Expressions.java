@@ -27,10 +27,6 @@ final class Expressions {
     return checked(spec, key, text, variables);
   }
 
-  static String required(Section spec, String key, String about) {
-    return required(spec, key, about, EVENT);
-  }
-
   static String required(Section spec, String key, String about, List<String> variables) {
     return checked(
         spec,

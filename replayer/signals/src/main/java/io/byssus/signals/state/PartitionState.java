@@ -84,12 +84,11 @@ public final class PartitionState {
     }
   }
 
-  /** Applies an event. If it is refused, it changes nothing and becomes a dead letter. */
-  public void add(byte[] key, KeptEvent event, long timestampMs) {
-    add(key, event, timestampMs, null);
-  }
-
-  /** As {@link #add(byte[], KeptEvent, long)}; {@code commit} is that of {@link Step#commit}. */
+  /**
+   * Applies an event. If it is refused, it changes nothing and becomes a dead letter.
+   *
+   * @param commit see {@link Step#commit}
+   */
   public void add(byte[] key, KeptEvent event, long timestampMs, Commit commit) {
     environment.refreshForgotten();
     if (event.kind() == KeptEvent.FORGET.kind()) {

@@ -29,11 +29,6 @@ public final class EventCounts {
     return bad.sum();
   }
 
-  /** Why the last of them did; empty: there was none. */
-  public String lastProblem() {
-    return lastProblem;
-  }
-
   /** The warning about the dead letters of a definition, if it has any. */
   public Optional<String> warning(DefinitionName definition) {
     long letters = deadLetters();
@@ -46,6 +41,6 @@ public final class EventCounts {
                     letters == 1 ? "event" : "events",
                     definition.kind(),
                     definition.name(),
-                    lastProblem()));
+                    lastProblem));
   }
 }

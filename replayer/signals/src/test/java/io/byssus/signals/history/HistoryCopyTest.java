@@ -67,7 +67,8 @@ final class HistoryCopyTest {
       throws InterruptedException {
     var history = new HistoryFolder(Optional.of(files));
     var source = new HistoryCopy(topics, kafka, history, history.find(List.of("*.jsonl")));
-    try (var copy = new SharedCopy(topics, kafka, topics.partitions(TOPIC), source, copied)) {
+    try (var copy =
+        new SharedCopy(topics, kafka, TOPIC, topics.partitions(TOPIC), source, copied)) {
       copy.run();
     }
   }

@@ -44,7 +44,7 @@ final class AggregateTask implements Environment {
   }
 
   void add(KeptEvent event, long timestampMs) {
-    state.add("key".getBytes(UTF_8), event, timestampMs);
+    state.add("key".getBytes(UTF_8), event, timestampMs, null);
   }
 
   /** The time at which the key's windows end. */
