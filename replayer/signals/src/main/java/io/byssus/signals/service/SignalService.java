@@ -125,7 +125,7 @@ public final class SignalService implements BindableService, AutoCloseable {
   private CompletableFuture<GetCurrentResponse> getCurrent(GetCurrentRequest request) {
     FieldChecks fields = new FieldChecks();
     NamespaceNames.problem(request.getName()).ifPresent(p -> fields.problem("name", p));
-    users(fields, request.getUsersList());
+    keys(fields, "users", request.getUsersList());
     fields.finish();
     return current.get(request, mayBlock());
   }
@@ -133,16 +133,8 @@ public final class SignalService implements BindableService, AutoCloseable {
   CompletableFuture<GetValuesResponse> getValues(GetValuesRequest request) {
     FieldChecks fields = new FieldChecks();
     count(fields, "names", request.getNamesCount(), MAX_NAMES);
-    for (int i = 0; i < request.getNamesCount(); i++) {
-      String field = "names[" + i + "]";
-      NamespaceNames.problem(request.getNames(i)).ifPresent(p -> fields.problem(field, p));
-    }
-    count(fields, "keys", request.getKeysCount(), MAX_USERS);
-    for (int i = 0; i < request.getKeysCount(); i++) {
-      if (request.getKeys(i).isEmpty()) {
-        fields.problem("keys[" + i + "]", "is empty");
-      }
-    }
+    names(fields, request.getNamesList());
+    keys(fields, "keys", request.getKeysList());
     fields.atMost(
         "names times keys",
         (long) request.getNamesCount() * request.getKeysCount(),
@@ -218,16 +210,13 @@ public final class SignalService implements BindableService, AutoCloseable {
   private static Optional<CelExpression> check(QueryRequest request) {
     FieldChecks fields = new FieldChecks();
     count(fields, "names", request.getNamesCount(), MAX_NAMES);
-    users(fields, request.getUsersList());
+    keys(fields, "users", request.getUsersList());
     fields.atMost(
         "names times users",
         (long) request.getNamesCount() * request.getUsersCount(),
         MAX_PAIRS,
         "pairs in one call");
-    for (int i = 0; i < request.getNamesCount(); i++) {
-      String field = "names[" + i + "]";
-      NamespaceNames.problem(request.getNames(i)).ifPresent(p -> fields.problem(field, p));
-    }
+    names(fields, request.getNamesList());
     fields.atMost(
         "latest",
         Integer.toUnsignedLong(request.getLatest()),
@@ -249,11 +238,18 @@ public final class SignalService implements BindableService, AutoCloseable {
     return filter;
   }
 
-  private static void users(FieldChecks fields, List<String> users) {
-    count(fields, "users", users.size(), MAX_USERS);
-    for (int i = 0; i < users.size(); i++) {
-      if (users.get(i).isEmpty()) {
-        fields.problem("users[" + i + "]", "is empty");
+  private static void names(FieldChecks fields, List<String> names) {
+    for (int i = 0; i < names.size(); i++) {
+      String field = "names[" + i + "]";
+      NamespaceNames.problem(names.get(i)).ifPresent(p -> fields.problem(field, p));
+    }
+  }
+
+  private static void keys(FieldChecks fields, String field, List<String> keys) {
+    count(fields, field, keys.size(), MAX_USERS);
+    for (int i = 0; i < keys.size(); i++) {
+      if (keys.get(i).isEmpty()) {
+        fields.problem(field + "[" + i + "]", "is empty");
       }
     }
   }
