@@ -1,10 +1,7 @@
 package io.byssus.tables;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -39,8 +36,6 @@ public final class ControlRecords {
   static final String PARTITION_KEYS = "partition_keys";
   static final String TEXT = "text";
   static final String STALE_COLUMNS = "stale_columns";
-
-  private static final JsonFactory JSON = new JsonFactory();
 
   private static final byte[] KEYS_BEGIN = ("{\"" + FIELD + "\":").getBytes(StandardCharsets.UTF_8);
 
@@ -107,27 +102,16 @@ public final class ControlRecords {
 
   private static byte[] json(
       String what, long begin, String list, List<String> items, String field, String value) {
-    var text = new StringWriter();
-    try (JsonGenerator json = JSON.createGenerator(text)) {
-      json.writeStartObject();
-      json.writeStringField(FIELD, what);
-      if (begin >= 0) {
-        json.writeNumberField(BEGIN, begin);
-      }
-      if (!items.isEmpty()) {
-        json.writeArrayFieldStart(list);
-        for (String item : items) {
-          json.writeString(item);
-        }
-        json.writeEndArray();
-      }
-      if (!value.isEmpty()) {
-        json.writeStringField(field, value);
-      }
-      json.writeEndObject();
-    } catch (IOException e) {
-      throw new UncheckedIOException("failed to write to an in-memory buffer", e);
+    ObjectNode json = JsonNodeFactory.instance.objectNode().put(FIELD, what);
+    if (begin >= 0) {
+      json.put(BEGIN, begin);
     }
-    return text.toString().getBytes(StandardCharsets.UTF_8);
+    if (!items.isEmpty()) {
+      items.forEach(json.putArray(list)::add);
+    }
+    if (!value.isEmpty()) {
+      json.put(field, value);
+    }
+    return json.toString().getBytes(StandardCharsets.UTF_8);
   }
 }

@@ -3,14 +3,13 @@ package io.byssus.tables;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.RawValue;
 import java.io.IOException;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -133,17 +132,8 @@ public record LoggedRow(Optional<String> row, Set<String> omitted) {
   }
 
   private static String object(Map<String, String> fields) {
-    var text = new StringWriter();
-    try (JsonGenerator json = JSON.createGenerator(text)) {
-      json.writeStartObject();
-      for (Map.Entry<String, String> field : fields.entrySet()) {
-        json.writeFieldName(field.getKey());
-        json.writeRawValue(field.getValue());
-      }
-      json.writeEndObject();
-    } catch (IOException e) {
-      throw new UncheckedIOException("failed to write to an in-memory buffer", e);
-    }
-    return text.toString();
+    ObjectNode json = JsonNodeFactory.instance.objectNode();
+    fields.forEach((name, text) -> json.putRawValue(name, new RawValue(text)));
+    return json.toString();
   }
 }

@@ -1,13 +1,12 @@
 package io.byssus.tables;
 
 import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.byssus.keys.TableName;
 import java.io.IOException;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,26 +58,13 @@ public record SnapshotRequest(
 
   /** The record's value. */
   public byte[] toJson() {
-    var text = new StringWriter();
-    try (JsonGenerator json = JSON.createGenerator(text)) {
-      json.writeStartObject();
-      if (table.isPresent()) {
-        json.writeStringField("database", table.get().database());
-        json.writeStringField("table", table.get().table());
-      }
-      json.writeArrayFieldStart("partition_keys");
-      for (String key : partitionKeys) {
-        json.writeString(key);
-      }
-      json.writeEndArray();
-      if (!watermark.isEmpty()) {
-        json.writeStringField("watermark", watermark);
-      }
-      json.writeEndObject();
-    } catch (IOException e) {
-      throw new UncheckedIOException("failed to write to an in-memory buffer", e);
+    ObjectNode json = JsonNodeFactory.instance.objectNode();
+    table.ifPresent(one -> json.put("database", one.database()).put("table", one.table()));
+    partitionKeys.forEach(json.putArray("partition_keys")::add);
+    if (!watermark.isEmpty()) {
+      json.put("watermark", watermark);
     }
-    return text.toString().getBytes(StandardCharsets.UTF_8);
+    return json.toString().getBytes(StandardCharsets.UTF_8);
   }
 
   /**
