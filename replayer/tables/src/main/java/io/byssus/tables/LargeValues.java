@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamWriteConstraints;
 import io.byssus.model.ErrorValue;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -24,7 +25,8 @@ public final class LargeValues {
 
   private static final byte[] ERROR_JSON = ERROR.toJson().getBytes(UTF_8);
 
-  private static final JsonFactory JSON =
+  /** Reads and writes rows whose size is their only limit, so that none can stop its reader. */
+  public static final JsonFactory UNLIMITED_JSON =
       JsonFactory.builder()
           .streamReadConstraints(
               StreamReadConstraints.builder()
@@ -32,6 +34,8 @@ public final class LargeValues {
                   .maxNumberLength(Integer.MAX_VALUE)
                   .maxNameLength(Integer.MAX_VALUE)
                   .build())
+          .streamWriteConstraints(
+              StreamWriteConstraints.builder().maxNestingDepth(Integer.MAX_VALUE).build())
           .build();
 
   /** The offsets of a member's value. */
@@ -80,7 +84,7 @@ public final class LargeValues {
   /** A value ends at the next comma or brace, so that no large string is decoded. */
   private static List<Span> values(byte[] object, Collection<String> key) {
     List<Span> spans = new ArrayList<>();
-    try (JsonParser parser = JSON.createParser(object)) {
+    try (JsonParser parser = UNLIMITED_JSON.createParser(object)) {
       parser.nextToken();
       JsonToken next = parser.nextToken();
       while (next == JsonToken.FIELD_NAME) {

@@ -1,11 +1,10 @@
 package io.byssus.sinks.opensearch;
 
-import com.fasterxml.jackson.core.JsonFactory;
+import static io.byssus.tables.LargeValues.UNLIMITED_JSON;
+
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamWriteConstraints;
 import com.google.protobuf.ByteString;
 import io.byssus.model.ErrorValue;
 import java.io.IOException;
@@ -27,18 +26,6 @@ final class SearchDocument {
   /** The path of the whole row. */
   private static final String ALL = "*";
 
-  private static final JsonFactory JSON =
-      JsonFactory.builder()
-          .streamReadConstraints(
-              StreamReadConstraints.builder()
-                  .maxNestingDepth(Integer.MAX_VALUE)
-                  .maxNumberLength(Integer.MAX_VALUE)
-                  .maxNameLength(Integer.MAX_VALUE)
-                  .build())
-          .streamWriteConstraints(
-              StreamWriteConstraints.builder().maxNestingDepth(Integer.MAX_VALUE).build())
-          .build();
-
   private SearchDocument() {}
 
   static ByteString of(ByteString row) {
@@ -47,8 +34,8 @@ final class SearchDocument {
     }
     byte[] json = row.toByteArray();
     ByteString.Output document = ByteString.newOutput();
-    try (JsonParser in = JSON.createParser(json);
-        JsonGenerator out = JSON.createGenerator(document)) {
+    try (JsonParser in = UNLIMITED_JSON.createParser(json);
+        JsonGenerator out = UNLIMITED_JSON.createGenerator(document)) {
       Set<Long> errors = errorOffsets(json);
       in.nextToken();
       out.writeStartObject();
@@ -66,7 +53,7 @@ final class SearchDocument {
   private static Set<Long> errorOffsets(byte[] json) throws IOException {
     Set<Long> errors = new HashSet<>();
     Deque<Long> objects = new ArrayDeque<>();
-    try (JsonParser in = JSON.createParser(json)) {
+    try (JsonParser in = UNLIMITED_JSON.createParser(json)) {
       for (JsonToken token = in.nextToken(); token != null; token = in.nextToken()) {
         if ((token == JsonToken.START_OBJECT || token == JsonToken.VALUE_STRING)
             && ErrorValue.FIELD.equals(in.currentName())) {

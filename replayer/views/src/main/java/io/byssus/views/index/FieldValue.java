@@ -1,10 +1,10 @@
 package io.byssus.views.index;
 
-import com.fasterxml.jackson.core.JsonFactory;
+import static io.byssus.tables.LargeValues.UNLIMITED_JSON;
+
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
 import io.byssus.expressions.JsonValues;
 import io.byssus.model.ErrorValue;
 import java.io.IOException;
@@ -20,23 +20,13 @@ import java.util.Optional;
  * @param text the content of a string, or the JSON text of another scalar
  */
 record FieldValue(JsonToken token, String text) {
-  /** The size of a document is the only limit, so that none can stop the indexer. */
-  private static final JsonFactory JSON =
-      JsonFactory.builder()
-          .streamReadConstraints(
-              StreamReadConstraints.builder()
-                  .maxNestingDepth(Integer.MAX_VALUE)
-                  .maxNumberLength(Integer.MAX_VALUE)
-                  .maxNameLength(Integer.MAX_VALUE)
-                  .build())
-          .build();
 
   /** Any field of an {@link ErrorValue}. Like that value itself, it is not a scalar. */
   private static final FieldValue UNKNOWN = new FieldValue(JsonToken.START_OBJECT, "");
 
   /** Reads a field; empty if it is missing or null. */
   static Optional<FieldValue> read(byte[] document, List<String> path) {
-    try (JsonParser json = JSON.createParser(document)) {
+    try (JsonParser json = UNLIMITED_JSON.createParser(document)) {
       json.nextToken();
       return read(json, path);
     } catch (IOException e) {
@@ -53,7 +43,7 @@ record FieldValue(JsonToken token, String text) {
   @SuppressWarnings("ReferenceEquality")
   static List<Optional<FieldValue>> readEach(
       byte[] document, List<String> list, List<String> path, int limit) {
-    try (JsonParser json = JSON.createParser(document)) {
+    try (JsonParser json = UNLIMITED_JSON.createParser(document)) {
       json.nextToken();
       read(json, list);
       JsonStreamContext elements = json.getParsingContext();
