@@ -61,9 +61,4 @@ public record SourceDatabases(
         },
         secrets);
   }
-
-  /** Whether a change source captures a SQL database. */
-  public boolean hasCommits(String source) {
-    return specs.apply(source).origin().hasCommits();
-  }
 }

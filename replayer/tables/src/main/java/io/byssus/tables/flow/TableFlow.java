@@ -35,13 +35,13 @@ public final class TableFlow {
           .map(TableFamily.class::cast)
           .toList();
 
-  /** Each node follows those that it reads from. */
+  /** Each node follows those that it reads from. The flow leads into the last one. */
   private final List<Node> nodes;
 
   private final List<Root> roots;
 
   /** A generation that is not a change source. */
-  public record Node(TableGeneration generation, GenerationFlow flow) {}
+  private record Node(TableGeneration generation, GenerationFlow flow) {}
 
   /**
    * A generation of a change source.
@@ -100,11 +100,6 @@ public final class TableFlow {
       // The caller retries, and fires no timer until then.
       return Optional.empty();
     }
-  }
-
-  /** The generations, each after those that it reads from. The flow leads into the last one. */
-  public List<Node> nodes() {
-    return nodes;
   }
 
   /** The change sources at any depth. One source can occur with several generations. */

@@ -47,15 +47,9 @@ final class ChangeReader {
    * Reads a record.
    *
    * @param value null: a tombstone, which is read as a deletion
+   * @param partialEnds whether to report the end of a snapshot of some rows, which other
+   *     subscribers would apply to all rows
    * @throws IllegalArgumentException if no change source writes such a record
-   */
-  static ReadChange read(byte[] key, byte[] value) {
-    return read(key, value, false);
-  }
-
-  /**
-   * With {@code partialEnds}, also reports the end of a snapshot of some rows, which other
-   * subscribers would apply to all rows.
    */
   static ReadChange read(byte[] key, byte[] value, boolean partialEnds) {
     TableRecord record = TableRecordReader.read(key, value);
@@ -80,12 +74,17 @@ final class ChangeReader {
       return new ReadChange(change, Optional.empty(), CommitPosition.UNKNOWN, gap);
     }
     change.setKey(text(key, 0, key.length));
-    boolean deleted = record instanceof TableRecord.Deleted;
-    change.setKind(deleted ? ChangeKind.DELETED : ChangeKind.WRITTEN);
+    RowKey row;
     if (record instanceof TableRecord.Written written) {
+      row = written.key();
+      change.setKind(ChangeKind.WRITTEN);
       written.expires().ifPresent(time -> change.setExpiresMs(time.toEpochMilli()));
     } else if (record instanceof TableRecord.TooLarge large) {
-      change.setAfterBytes(TableRecord.TooLarge.marker(large.bytes()));
+      row = large.key();
+      change.setKind(ChangeKind.WRITTEN).setAfterBytes(TableRecord.TooLarge.marker(large.bytes()));
+    } else {
+      row = ((TableRecord.Deleted) record).key();
+      change.setKind(ChangeKind.DELETED);
     }
     CommitPosition committed = CommitPosition.UNKNOWN;
     if (value != null) {
@@ -95,17 +94,7 @@ final class ChangeReader {
         throw new IllegalArgumentException("not a valid change record: " + e, e);
       }
     }
-    return new ReadChange(change, Optional.of(row(record)), committed);
-  }
-
-  private static RowKey row(TableRecord record) {
-    if (record instanceof TableRecord.Written written) {
-      return written.key();
-    }
-    if (record instanceof TableRecord.TooLarge tooLarge) {
-      return tooLarge.key();
-    }
-    return ((TableRecord.Deleted) record).key();
+    return new ReadChange(change, Optional.of(row), committed);
   }
 
   private static CommitPosition readEnvelope(JsonParser parser, byte[] value, Change.Builder change)

@@ -12,14 +12,15 @@ class ChangeReaderTest {
   private static ChangeKind endOfSnapshot(List<String> partitionKeys) {
     return ChangeReader.read(
             ControlRecords.endOfSnapshotKey(partitionKeys),
-            ControlRecords.endOfSnapshot(7, partitionKeys))
+            ControlRecords.endOfSnapshot(7, partitionKeys),
+            false)
         .change()
         .getKind();
   }
 
   private static boolean isBeforeUnknown(String op, String before) {
     String value = "{\"op\":\"%s\",\"before\":%s,\"after\":{}}".formatted(op, before);
-    return ChangeReader.read("{\"id\":1}".getBytes(UTF_8), value.getBytes(UTF_8))
+    return ChangeReader.read("{\"id\":1}".getBytes(UTF_8), value.getBytes(UTF_8), false)
         .change()
         .getBeforeUnknown();
   }

@@ -44,6 +44,7 @@ class CommitPositionTest {
     String value =
         "{\"op\":\"c\",\"after\":{},\"source\":{\"file\":\"binlog.%06d\",\"pos\":%d,\"server\":%d}}"
             .formatted(file, position, server);
-    return ChangeReader.read("{\"id\":1}".getBytes(UTF_8), value.getBytes(UTF_8)).committed();
+    return ChangeReader.read("{\"id\":1}".getBytes(UTF_8), value.getBytes(UTF_8), false)
+        .committed();
   }
 }

@@ -4,7 +4,6 @@ import com.google.common.collect.ForwardingMap;
 import com.google.protobuf.NullValue;
 import io.byssus.client.views.DocumentFunction;
 import io.byssus.definitions.family.Plugins;
-import io.byssus.expressions.CelExpression;
 import io.byssus.expressions.ExpressionTree;
 import io.byssus.expressions.JsonNumbers;
 import io.byssus.expressions.JsonValues;
@@ -25,7 +24,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * Makes a document of a root row and what is joined to it. A field whose expression fails is an
@@ -40,30 +38,17 @@ public final class DocumentTemplate {
   private Consumer<String> listener = why -> {};
 
   /**
-   * A template.
+   * The template of a generation.
    *
-   * @param document as the definition has it; empty: the row with all that is joined
-   * @param function makes documents in place of it
-   * @param numbers see {@link ViewLayout#hasNumbers}
+   * @param function makes documents in place of the definition's {@code document}
    */
-  public DocumentTemplate(
-      Map<String, Object> document, Optional<DocumentFunction> function, boolean numbers) {
-    this(document, function, text -> RowExpression.of(text, numbers, false));
-  }
-
-  /** The template of a generation. */
   public DocumentTemplate(ViewSpec spec, Optional<DocumentFunction> function, ViewLayout layout) {
-    this(
-        spec.document(), function, DocumentType.compiler(spec.root(), spec.joins(), layout, false));
-  }
-
-  private DocumentTemplate(
-      Map<String, Object> document,
-      Optional<DocumentFunction> function,
-      Function<String, CelExpression> compiler) {
     this.function = function;
+    var compiler = DocumentType.compiler(spec.root(), spec.joins(), layout, false);
     this.compiled =
-        document.isEmpty() ? Optional.empty() : Optional.of(new ExpressionTree(document, compiler));
+        spec.document().isEmpty()
+            ? Optional.empty()
+            : Optional.of(new ExpressionTree(spec.document(), compiler));
   }
 
   /** Why an expression or a document came to nothing lately; empty: none did. */

@@ -60,17 +60,6 @@ public record ViewSpec(
     indexes = List.copyOf(indexes);
   }
 
-  /** A view without indexes. */
-  public ViewSpec(
-      ViewTable root,
-      String where,
-      List<ViewJoin> joins,
-      Map<String, Object> document,
-      Optional<String> function,
-      int partitions) {
-    this(root, where, joins, ALL, document, function, partitions, List.of(), Optional.empty());
-  }
-
   /** Whether documents show only whole transactions. */
   public boolean isTransactional() {
     return atomicity.equals(Optional.of(Atomicity.TRANSACTION));

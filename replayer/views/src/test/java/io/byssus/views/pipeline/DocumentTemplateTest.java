@@ -9,6 +9,8 @@ import io.byssus.expressions.MissingRow;
 import io.byssus.model.ErrorValue;
 import io.byssus.tables.LargeValues;
 import io.byssus.tables.TableRecord;
+import io.byssus.views.spec.ViewSpec;
+import io.byssus.views.spec.ViewTable;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -151,7 +153,20 @@ class DocumentTemplateTest {
 
   private static DocumentTemplate template(
       Map<String, Object> document, Optional<DocumentFunction> function) {
-    return new DocumentTemplate(document, function, true);
+    var root = new ViewTable("shop", "shop.orders");
+    var spec =
+        new ViewSpec(
+            root,
+            "true",
+            List.of(),
+            "true",
+            document,
+            Optional.empty(),
+            1,
+            List.of(),
+            Optional.empty());
+    var layout = new ViewLayout(List.of(), false, List.of(), Map.of(root, NumberColumns.NONE));
+    return new DocumentTemplate(spec, function, layout);
   }
 
   private static Map<String, Object> small() {

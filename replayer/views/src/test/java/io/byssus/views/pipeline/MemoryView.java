@@ -74,7 +74,7 @@ final class MemoryView implements RowStore {
 
   DocumentBuilder builder() {
     return new DocumentBuilder(
-        plan, this, new DocumentTemplate(spec.document(), Optional.empty(), false));
+        plan, this, new DocumentTemplate(spec, Optional.empty(), ViewLayout.plain(spec)));
   }
 
   String document(long id) {

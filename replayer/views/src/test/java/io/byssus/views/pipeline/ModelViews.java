@@ -26,9 +26,12 @@ final class ModelViews {
                   table("film"),
                   "row.published == 1",
                   List.of(one("language", "a"), many("casting", "a")),
+                  "true",
                   Map.of(),
                   Optional.empty(),
-                  1)),
+                  1,
+                  List.of(),
+                  Optional.empty())),
           view("language", firstTwo("film", "a", false)),
           view("film", firstTwo("casting", "a", true, one("actor", "b"))));
 
@@ -75,13 +78,22 @@ final class ModelViews {
       this(
           spec,
           new ViewPlan(spec, layout(spec)),
-          new DocumentTemplate(spec.document(), Optional.empty(), false));
+          new DocumentTemplate(spec, Optional.empty(), ViewLayout.plain(spec)));
     }
   }
 
   private static PlannedView view(String root, ViewJoin... joins) {
     return new PlannedView(
-        new ViewSpec(table(root), "true", List.of(joins), Map.of(), Optional.empty(), 1));
+        new ViewSpec(
+            table(root),
+            "true",
+            List.of(joins),
+            "true",
+            Map.of(),
+            Optional.empty(),
+            1,
+            List.of(),
+            Optional.empty()));
   }
 
   private static ViewTable table(String name) {

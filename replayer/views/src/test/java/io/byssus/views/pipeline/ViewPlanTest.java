@@ -31,9 +31,12 @@ class ViewPlanTest {
                   false,
                   1,
                   List.of())),
+          "true",
           Map.of(),
           Optional.empty(),
-          1);
+          1,
+          List.of(),
+          Optional.empty());
   private final ViewPlan plan = new ViewPlan(spec, ViewLayout.plain(spec));
 
   @Test
