@@ -6,14 +6,18 @@ import io.byssus.client.Key;
 import io.byssus.client.Namespace;
 import io.byssus.client.OperationOptions;
 import io.byssus.client.ReadOptions;
+import io.byssus.client.Scan;
+import io.byssus.client.ScanPage;
 import io.byssus.client.StoredRecord;
 import io.byssus.client.StreamedWriter;
 import io.byssus.client.WriterOptions;
 import io.byssus.engine.feed.PendingWrites;
 import io.byssus.views.pipeline.RowId;
 import io.byssus.views.pipeline.RowStore;
+import io.byssus.views.pipeline.RowStore.Referring;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -22,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 
 /** The mirrored rows of a view in their namespace. */
 public final class StoredRows implements RowStore, AutoCloseable {
@@ -87,7 +92,37 @@ public final class StoredRows implements RowStore, AutoCloseable {
 
   @Override
   public List<List<String>> referring(List<Referring> questions) {
-    return new ReferenceScans(namespace, reads()).read(questions);
+    if (questions.isEmpty()) {
+      return List.of();
+    }
+    ReadOptions options = reads();
+    List<ScanPage> pages =
+        namespace.multiScan(questions.stream().map(StoredRows::scan).toList(), options).pages();
+    return IntStream.range(0, questions.size())
+        .mapToObj(i -> rest(questions.get(i), pages.get(i), options))
+        .toList();
+  }
+
+  /** A page ends early where it is large. */
+  private List<String> rest(Referring question, ScanPage first, ReadOptions options) {
+    List<String> found = new ArrayList<>();
+    ScanPage page = first;
+    while (true) {
+      page.records().stream().map(StoredRecord::key).forEach(key -> found.add(key.sortKeyUtf8()));
+      if (page.nextPage().isEmpty() || found.size() >= question.limit()) {
+        return found;
+      }
+      Scan next = scan(question).limit(question.limit() - (long) found.size());
+      page = namespace.scanPage(next.after(page.nextPage().get()), options);
+    }
+  }
+
+  private static Scan scan(Referring question) {
+    Scan scan =
+        Scan.of(question.target().text())
+            .range(question.start(), question.end())
+            .limit(question.limit());
+    return question.descending() ? scan.reverse() : scan;
   }
 
   @Override
