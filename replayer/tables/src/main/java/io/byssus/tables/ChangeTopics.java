@@ -2,6 +2,7 @@ package io.byssus.tables;
 
 import io.byssus.keys.TableName;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -132,10 +133,7 @@ public record ChangeTopics(String prefix) {
   private static String unescaped(String name) {
     return ESCAPED
         .matcher(name)
-        .replaceAll(m -> replacement((char) Integer.parseInt(m.group(1), 16)));
-  }
-
-  private static String replacement(char c) {
-    return c == '$' || c == '\\' ? "\\" + c : String.valueOf(c);
+        .replaceAll(
+            m -> Matcher.quoteReplacement(Character.toString(Integer.parseInt(m.group(1), 16))));
   }
 }

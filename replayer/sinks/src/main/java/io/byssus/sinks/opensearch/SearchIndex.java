@@ -243,14 +243,13 @@ final class SearchIndex {
 
   /** Different rows have different ones. */
   static String id(RowKey key) {
-    String first = key.partitionKey().replace("~", "~0").replace("/", "~1");
+    String first = RowKey.escaped(key.partitionKey());
     return key.sortKey().isEmpty() ? first : first + "/" + key.sortKey();
   }
 
   static RowKey key(String id) {
     int slash = id.indexOf('/');
     String first = slash < 0 ? id : id.substring(0, slash);
-    return new RowKey(
-        first.replace("~1", "/").replace("~0", "~"), slash < 0 ? "" : id.substring(slash + 1));
+    return new RowKey(RowKey.unescaped(first), slash < 0 ? "" : id.substring(slash + 1));
   }
 }

@@ -1,5 +1,6 @@
 package io.byssus.sinks.redis;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.byssus.definitions.family.Ownership;
 import io.byssus.engine.feed.RefusedRow;
@@ -73,9 +74,7 @@ record RedisWriter(
     List<RowChange> rows =
         changes.latest().stream().sorted(Comparator.comparingLong(RowChange::offset)).toList();
     List<RefusedRow> refused = new ArrayList<>();
-    for (int begin = 0; begin < rows.size(); begin += ROWS) {
-      write(from, rows.subList(begin, Math.min(rows.size(), begin + ROWS)), refused);
-    }
+    Lists.partition(rows, ROWS).forEach(some -> write(from, some, refused));
     return CompletableFuture.completedFuture(refused);
   }
 

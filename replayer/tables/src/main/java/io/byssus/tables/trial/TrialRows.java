@@ -2,7 +2,6 @@ package io.byssus.tables.trial;
 
 import com.google.protobuf.ByteString;
 import io.byssus.definitions.DefinitionName;
-import io.byssus.definitions.family.Families;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.yaml.DefinitionKinds;
 import io.byssus.expressions.JsonValues;
@@ -14,7 +13,7 @@ import io.byssus.tables.SourceDatabases;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.flow.RowLookup;
 import io.byssus.tables.flow.RowQuery;
-import io.byssus.tables.flow.TableFamily;
+import io.byssus.tables.flow.TableFlow;
 import io.byssus.tables.namespace.NamespaceOrigin;
 import io.byssus.tables.types.Values;
 import io.grpc.Context;
@@ -157,11 +156,7 @@ public final class TrialRows implements AutoCloseable {
     }
     ChangeSourceSpec spec = databases.specs().apply(name);
     int generation = inputs.get(table.from());
-    return Families.load().stream()
-        .filter(TableFamily.class::isInstance)
-        .flatMap(family -> ((TableFamily) family).lookup(name, generation, spec, context).stream())
-        .findFirst()
-        .orElseThrow();
+    return TableFlow.family(table.from()).lookup(name, generation, spec, context).orElseThrow();
   }
 
   /** The values of a row's columns for {@link RowQuery#values}; empty if one is null. */

@@ -1,8 +1,8 @@
 package io.byssus.views.pipeline;
 
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 
@@ -14,14 +14,8 @@ final class Digests {
 
   /** Returns the digest of a list of texts in hexadecimal. */
   static String of(List<String> texts) {
-    try {
-      MessageDigest digest = MessageDigest.getInstance("SHA-256");
-      for (String text : texts) {
-        digest.update((text.length() + ":" + text).getBytes(StandardCharsets.UTF_8));
-      }
-      return HexFormat.of().formatHex(digest.digest(), 0, BYTES);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("this Java runtime does not provide SHA-256", e);
-    }
+    Hasher hasher = Hashing.sha256().newHasher();
+    texts.forEach(text -> hasher.putString(text.length() + ":" + text, StandardCharsets.UTF_8));
+    return HexFormat.of().formatHex(hasher.hash().asBytes(), 0, BYTES);
   }
 }

@@ -1,5 +1,6 @@
 package io.byssus.views.verify;
 
+import com.google.common.collect.Lists;
 import io.byssus.client.Key;
 import io.byssus.client.MultiGetResult.KeyResult;
 import io.byssus.client.Namespace;
@@ -83,8 +84,7 @@ final class DocumentCheck {
     List<Key> keys =
         expected.keySet().stream().map(id -> Key.of(id.partitionKey(), id.sortKey())).toList();
     Set<RowKey> differing = new LinkedHashSet<>();
-    for (int from = 0; from < keys.size(); from += READ_AT_ONCE) {
-      List<Key> some = keys.subList(from, Math.min(keys.size(), from + READ_AT_ONCE));
+    for (List<Key> some : Lists.partition(keys, READ_AT_ONCE)) {
       for (KeyResult result : served.multiGet(some, StoredRows.BACKGROUND).results()) {
         if (result.failure().isPresent()) {
           throw result.failure().get();

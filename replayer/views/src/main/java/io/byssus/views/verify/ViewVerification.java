@@ -1,5 +1,6 @@
 package io.byssus.views.verify;
 
+import com.google.common.collect.Lists;
 import io.byssus.client.Namespace;
 import io.byssus.definitions.family.OperationTask;
 import io.byssus.definitions.family.ReplayerContext;
@@ -139,9 +140,8 @@ public final class ViewVerification {
   private void repair(List<RowKey> wrong) {
     var throttle = new NotificationThrottle(topics, names, inputs.partitions());
     try (var sender = new NotificationSender(context.kafka(), names, inputs.partitions())) {
-      for (int from = 0; from < wrong.size(); from += REPAIRED_AT_ONCE) {
-
-        sender.force(wrong.subList(from, Math.min(wrong.size(), from + REPAIRED_AT_ONCE)));
+      for (List<RowKey> some : Lists.partition(wrong, REPAIRED_AT_ONCE)) {
+        sender.force(some);
         await(() -> throttle.sent(REPAIRED_AT_ONCE));
       }
     }
