@@ -52,9 +52,12 @@ public interface RowTargetSpec extends TargetSpec {
   /** The name of the status part that reports a problem from {@link SinkTarget#serve}. */
   String servingPart();
 
-  /** Adds the namespaces in which the complete tables are served to a report. */
-  void reportNamespaces(
-      SinkGeneration sink, Set<TableName> complete, GenerationReport.Builder report);
+  /**
+   * Adds the namespaces in which the complete tables are served to a report; see {@link
+   * #hasMirrors}.
+   */
+  default void reportNamespaces(
+      SinkGeneration sink, Set<TableName> complete, GenerationReport.Builder report) {}
 
   /**
    * Removes the outside objects that belong to one generation. {@link SinkRun} removes its topics,

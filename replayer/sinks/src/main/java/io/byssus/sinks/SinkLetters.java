@@ -58,11 +58,6 @@ public final class SinkLetters {
     this.kafka = kafka;
   }
 
-  /** The topic of a sink's dead letters; it is made with the first of them. */
-  public static String topic(String cluster, String sink, int generation) {
-    return cluster + ".sink." + sink + "." + generation + ".dead-letters";
-  }
-
   /**
    * Replays the letters of a sink that writes the rows of a definition.
    *

@@ -38,7 +38,7 @@ public record SinkNames(String cluster, String sink, int generation) {
 
   /** The topic of the records that cannot be carried. */
   public String deadLetters() {
-    return SinkLetters.topic(cluster, sink, generation);
+    return group() + ".dead-letters";
   }
 
   /**

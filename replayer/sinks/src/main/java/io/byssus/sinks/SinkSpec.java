@@ -19,8 +19,6 @@ import java.util.Optional;
  */
 public record SinkSpec(DefinitionName from, List<String> tables, TargetSpec target)
     implements DerivedTable {
-  /** The kind of definitions whose documents can be carried. */
-  public static final String VIEW = TableInput.VIEW;
 
   public SinkSpec {
     tables = List.copyOf(tables);

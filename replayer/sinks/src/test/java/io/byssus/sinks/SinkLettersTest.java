@@ -62,7 +62,7 @@ class SinkLettersTest {
 
   @Test
   void aSinkWithoutDeadLettersHasNone() throws Exception {
-    String none = SinkLetters.topic("test", "none", 4);
+    String none = new SinkNames("test", "none", 4).deadLetters();
     assertEquals(
         ListDeadLettersResponse.getDefaultInstance(),
         new DeadLetterReader(config, none).list(0, 100));
@@ -140,7 +140,8 @@ class SinkLettersTest {
   }
 
   private static String topic(TestInfo test) throws Exception {
-    String topic = SinkLetters.topic("test", test.getTestMethod().orElseThrow().getName(), 4);
+    String topic =
+        new SinkNames("test", test.getTestMethod().orElseThrow().getName(), 4).deadLetters();
     create(topic);
     return topic;
   }

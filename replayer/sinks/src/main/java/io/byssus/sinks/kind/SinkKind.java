@@ -69,7 +69,7 @@ public final class SinkKind implements DefinitionKind<SinkSpec> {
     Optional<String> source = TableInput.setting(spec, "from").optional();
     Optional<DefinitionName> from =
         source.flatMap(text -> TableInput.reference(spec, "from", text));
-    Optional<String> view = spec.reference("view", SinkSpec.VIEW).optional();
+    Optional<String> view = spec.reference("view", TableInput.VIEW).optional();
     if (source.isPresent() == view.isPresent()) {
       spec.problem(
           source.isPresent() ? "view" : "from",
@@ -98,7 +98,7 @@ public final class SinkKind implements DefinitionKind<SinkSpec> {
           "from", results.get() + " is already readable as a namespace; choose another target");
     }
     return new SinkSpec(
-        view.map(name -> new DefinitionName(SinkSpec.VIEW, name))
+        view.map(name -> new DefinitionName(TableInput.VIEW, name))
             .or(() -> from)
             .orElseGet(() -> new DefinitionName(SOURCE, "")),
         tables,

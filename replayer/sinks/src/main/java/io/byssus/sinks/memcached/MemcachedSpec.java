@@ -7,9 +7,7 @@ import io.byssus.engine.OffsetBackup;
 import io.byssus.engine.feed.CacheInvalidation;
 import io.byssus.engine.feed.SinkTarget;
 import io.byssus.keys.KeyExpression;
-import io.byssus.keys.TableName;
 import io.byssus.proto.definitions.v1.Endpoint;
-import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.config.Section;
 import io.byssus.sinks.CacheSettings;
@@ -115,10 +113,6 @@ public record MemcachedSpec(List<HostPort> addresses, String key, Duration fillT
   public String servingPart() {
     return KEY;
   }
-
-  @Override
-  public void reportNamespaces(
-      SinkGeneration sink, Set<TableName> complete, GenerationReport.Builder report) {}
 
   @Override
   public void removeOutside(SinkGeneration sink) {}

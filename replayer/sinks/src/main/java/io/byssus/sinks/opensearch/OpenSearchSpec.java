@@ -10,9 +10,7 @@ import io.byssus.definitions.family.TakeOverRequiredException;
 import io.byssus.engine.OffsetBackup;
 import io.byssus.engine.feed.LateWriteGuard;
 import io.byssus.engine.feed.SinkTarget;
-import io.byssus.keys.TableName;
 import io.byssus.proto.definitions.v1.Endpoint;
-import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.runtime.config.Section;
 import io.byssus.sinks.NameTemplate;
 import io.byssus.sinks.RowTargetSpec;
@@ -28,7 +26,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -173,10 +170,6 @@ public record OpenSearchSpec(
   public String servingPart() {
     return "aliases";
   }
-
-  @Override
-  public void reportNamespaces(
-      SinkGeneration sink, Set<TableName> complete, GenerationReport.Builder report) {}
 
   @Override
   public void removeOutside(SinkGeneration sink) {

@@ -15,7 +15,6 @@ import io.byssus.engine.verify.TargetCopy;
 import io.byssus.keys.KeyExpression;
 import io.byssus.keys.TableName;
 import io.byssus.proto.definitions.v1.Endpoint;
-import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.config.Section;
 import io.byssus.runtime.kafka.Topics;
@@ -199,10 +198,6 @@ public record RedisSpec(
   public String servingPart() {
     return KEY;
   }
-
-  @Override
-  public void reportNamespaces(
-      SinkGeneration sink, Set<TableName> complete, GenerationReport.Builder report) {}
 
   /** The keys remain, because all generations share them. */
   @Override

@@ -1,6 +1,5 @@
 package io.byssus.sinks.verify;
 
-import io.byssus.client.ByssusClient;
 import io.byssus.client.ByssusClientException;
 import io.byssus.client.DefinitionsClient;
 import io.byssus.client.OperationsClient;
@@ -37,38 +36,23 @@ public final class VerificationSchedule implements GenerationRun {
   private final VerificationSpec spec;
   private final OperationsClient operations;
   private final DefinitionsClient definitions;
-  private final Clock clock;
+  private final Clock clock = Clock.systemUTC();
   private final VerificationMetrics metrics;
   private final ServiceLoop loop =
       ServiceLoop.named("verification-schedule").interval(INTERVAL).build(this::look);
   private volatile PartStatus status = PartStates.running("schedule", Role.MAIN).build();
 
-  private VerificationSchedule(
-      String name,
-      VerificationSpec spec,
-      ByssusClient client,
-      Clock clock,
-      VerificationMetrics metrics) {
-    this.name = name;
-    this.spec = spec;
-    this.operations = client.operations();
-    this.definitions = client.definitions();
-    this.clock = clock;
-    this.metrics = metrics;
+  private VerificationSchedule(RunnableGeneration generation, ReplayerContext context) {
+    this.name = generation.definition().name();
+    this.spec = (VerificationSpec) generation.spec();
+    this.operations = context.client().operations();
+    this.definitions = context.client().definitions();
+    this.metrics = new VerificationMetrics(context.metrics(), name, spec, clock.instant());
   }
 
   /** Starts it; returns at once. */
   public static VerificationSchedule start(RunnableGeneration generation, ReplayerContext context) {
-    VerificationSpec spec = (VerificationSpec) generation.spec();
-    Clock clock = Clock.systemUTC();
-    String name = generation.definition().name();
-    VerificationSchedule schedule =
-        new VerificationSchedule(
-            name,
-            spec,
-            context.client(),
-            clock,
-            new VerificationMetrics(context.metrics(), name, spec, clock.instant()));
+    var schedule = new VerificationSchedule(generation, context);
     schedule.loop.start();
     return schedule;
   }

@@ -69,7 +69,7 @@ final class CommitWriter implements AutoCloseable {
   }
 
   private void writeResults(Commit commit) {
-    String topic = plan.names().results().topic(plan.names().cluster(), plan.generation());
+    String topic = plan.names().resultTopic(plan.generation());
     for (Commit.Result result : commit.results()) {
       ByteString row = result.response();
       byte[] value = row.isEmpty() ? null : BEFORE.concat(row).concat(AFTER).toByteArray();

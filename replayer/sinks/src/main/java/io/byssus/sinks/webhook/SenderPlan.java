@@ -1,6 +1,6 @@
 package io.byssus.sinks.webhook;
 
-import io.byssus.sinks.SinkLetters;
+import io.byssus.sinks.SinkNames;
 import io.byssus.sinks.delivery.Cursor;
 import io.byssus.sinks.delivery.SenderSettings;
 import java.util.function.IntFunction;
@@ -28,7 +28,7 @@ record SenderPlan(
 
   String deadLetters() {
     return spec.store()
-        ? SinkLetters.topic(names.cluster(), names.sink(), generation)
+        ? new SinkNames(names.cluster(), names.sink(), generation).deadLetters()
         : names.deadLetters(series);
   }
 

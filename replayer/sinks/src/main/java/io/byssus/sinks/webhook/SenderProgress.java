@@ -21,9 +21,7 @@ record SenderProgress(SenderPlan plan) {
     WebhookNames names = plan.names();
     work.watch(names.changes(plan.generation())).read(plan.group(), plan.replays());
     if (plan.spec().store()) {
-      work.read(
-          names.application(plan.generation()),
-          names.results().topic(names.cluster(), plan.generation()));
+      work.read(names.application(plan.generation()), names.resultTopic(plan.generation()));
     }
   }
 

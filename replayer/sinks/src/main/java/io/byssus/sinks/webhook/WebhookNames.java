@@ -89,6 +89,10 @@ record WebhookNames(String cluster, String sink) {
     return TableInput.derived(new DefinitionName(TableInput.SINK, sink));
   }
 
+  String resultTopic(int generation) {
+    return results().topic(cluster, generation);
+  }
+
   String resultNamespace(int generation) {
     return new SinkNames(cluster, sink, generation).namespace(results().table());
   }

@@ -29,7 +29,8 @@ record WebhookResources(WebhookNames names, boolean store) {
   GenerationResources generation(int number, List<TopicSpec> tracked) {
     List<TopicSpec> topics = new ArrayList<>(tracked);
     if (store) {
-      topics.add(new TopicSpec(results(number), WebhookNames.PARTITIONS, ResultTopics.SETTINGS));
+      topics.add(
+          new TopicSpec(names.resultTopic(number), WebhookNames.PARTITIONS, ResultTopics.SETTINGS));
       topics.add(replays(names.caller(number)));
     }
     return new GenerationResources(
@@ -59,17 +60,13 @@ record WebhookResources(WebhookNames names, boolean store) {
           tables, List.of(tracker), List.of(), SenderProgress.delivery(names, sink, context));
     }
     int number = sink.number();
-    String results = new WebhookResources(names, true).results(number);
+    String results = names.resultTopic(number);
     return new GenerationFlow(
         tables,
         List.of(tracker, new Stage(names.caller(number), names.changePartitions(number))),
         List.of(
             new Stage(
                 names.application(number), Topics.partitions(results, WebhookNames.PARTITIONS))));
-  }
-
-  private String results(int number) {
-    return names.results().topic(names.cluster(), number);
   }
 
   private static TopicSpec replays(String group) {

@@ -19,7 +19,7 @@ import io.byssus.proto.definitions.v1.PartStatus.Role;
 import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.kafka.Topics;
-import io.byssus.sinks.SinkLetters;
+import io.byssus.sinks.SinkNames;
 import io.byssus.sinks.SinkSpec;
 import io.byssus.sinks.delivery.Cursor;
 import io.byssus.sinks.delivery.DeliveryQueue;
@@ -131,7 +131,7 @@ public final class WebhookRun implements GenerationRun {
         names.application(number),
         TableInput.topics(names.cluster(), table.from(), number),
         Map.of(table.table(), names.resultNamespace(number)),
-        SinkLetters.topic(names.cluster(), names.sink(), number),
+        SinkNames.of(generation, context).deadLetters(),
         context);
   }
 
