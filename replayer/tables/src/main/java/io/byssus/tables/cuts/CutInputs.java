@@ -46,11 +46,14 @@ public record CutInputs(FlowContext context) {
   private boolean addSources(
       DefinitionName name, int number, Set<ChangeTopics> sources, Set<Integer> seen) {
     ChangeTopics names = TableInput.topics(context.clusterName(), name, number);
-    if (TableInput.isDerived(name)
-        && !(Trait.ATOMICITY.holdsFor(name) && plan(name, number).marks())) {
+    boolean derived = TableInput.isDerived(name);
+    if (derived && !Trait.ATOMICITY.holdsFor(name)) {
       return false;
     }
     TableGeneration generation = context.generation(name, number);
+    if (derived && !context.findPlan(generation).orElseGet(() -> awaitPlan(name, number)).marks()) {
+      return false;
+    }
     if (generation.spec() instanceof ChangeSourceSpec source) {
       if (source.origin().hasCommits()) {
         sources.add(names);
@@ -68,7 +71,7 @@ public record CutInputs(FlowContext context) {
     return true;
   }
 
-  private GenerationPlan plan(DefinitionName name, int number) {
+  private GenerationPlan awaitPlan(DefinitionName name, int number) {
     return ShortWait.until(
         () -> context.findPlan(context.generation(name, number)), name + " to start");
   }
