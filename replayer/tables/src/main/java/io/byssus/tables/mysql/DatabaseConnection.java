@@ -48,7 +48,7 @@ public record DatabaseConnection(
 
   /**
    * Assignments with which the server ends the session of a vanished replayer. They are not among
-   * the driver's settings, because replayers of earlier releases read those during an upgrade.
+   * the driver's settings, which are stored with a connector.
    */
   public static final String TIMEOUTS = "wait_timeout = 20, net_write_timeout = 20";
 
