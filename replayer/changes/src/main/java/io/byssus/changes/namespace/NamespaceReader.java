@@ -11,10 +11,10 @@ import io.byssus.client.ReadOptions;
 import io.byssus.client.RecordChunk;
 import io.byssus.client.Scan;
 import io.byssus.client.StoredRecord;
+import io.byssus.keys.KeyExpression;
 import io.byssus.keys.TableName;
 import io.byssus.model.Position;
 import io.byssus.tables.flow.RowQuery;
-import io.byssus.tables.namespace.NamespaceOrigin;
 import io.byssus.tables.origin.DatabaseException;
 import java.util.Collection;
 import java.util.List;
@@ -53,7 +53,7 @@ final class NamespaceReader implements TableReader {
 
   @Override
   public List<String> keyNames() {
-    return List.of(NamespaceOrigin.PARTITION_KEY, NamespaceOrigin.SORT_KEY);
+    return List.of(KeyExpression.PARTITION_KEY, KeyExpression.SORT_KEY);
   }
 
   @Override
@@ -93,7 +93,7 @@ final class NamespaceReader implements TableReader {
   @Override
   public boolean matching(RowQuery query, BiConsumer<List<String>, byte[]> rows)
       throws DatabaseException {
-    if (!query.columns().equals(List.of(NamespaceOrigin.PARTITION_KEY))
+    if (!query.columns().equals(List.of(KeyExpression.PARTITION_KEY))
         || !query.orderBy().isEmpty()) {
       return false;
     }

@@ -12,6 +12,7 @@ import io.byssus.changes.database.Row;
 import io.byssus.client.Key;
 import io.byssus.client.StoredRecord;
 import io.byssus.expressions.JsonValues;
+import io.byssus.keys.KeyExpression;
 import io.byssus.keys.RowKey;
 import io.byssus.tables.TableRecord;
 import io.byssus.tables.namespace.NamespaceOrigin;
@@ -37,8 +38,8 @@ final class RecordRows {
 
   private static final Set<String> RESERVED =
       Set.of(
-          NamespaceOrigin.PARTITION_KEY,
-          NamespaceOrigin.SORT_KEY,
+          KeyExpression.PARTITION_KEY,
+          KeyExpression.SORT_KEY,
           NamespaceOrigin.VERSION,
           NamespaceOrigin.EXPIRES,
           NamespaceOrigin.VALUE,
@@ -144,8 +145,8 @@ final class RecordRows {
     var bytes = new ByteArrayOutputStream(128);
     try (JsonGenerator json = JSON.createGenerator(bytes)) {
       json.writeStartObject();
-      json.writeStringField(NamespaceOrigin.PARTITION_KEY, key.get(0));
-      json.writeStringField(NamespaceOrigin.SORT_KEY, key.get(1));
+      json.writeStringField(KeyExpression.PARTITION_KEY, key.get(0));
+      json.writeStringField(KeyExpression.SORT_KEY, key.get(1));
       if (!more.write(json)) {
         return null;
       }

@@ -1,7 +1,7 @@
 package io.byssus.signals.spec;
 
-import static io.byssus.tables.namespace.NamespaceOrigin.PARTITION_KEY;
-import static io.byssus.tables.namespace.NamespaceOrigin.SORT_KEY;
+import static io.byssus.keys.KeyExpression.PARTITION_KEY;
+import static io.byssus.keys.KeyExpression.SORT_KEY;
 
 import io.byssus.expressions.CelExpression;
 import io.byssus.expressions.TypeInference;

@@ -1,9 +1,11 @@
 package io.byssus.tables.namespace;
 
+import static io.byssus.keys.KeyExpression.PARTITION_KEY;
+import static io.byssus.keys.KeyExpression.SORT_KEY;
+
 import io.byssus.definitions.Endpoints;
 import io.byssus.definitions.Needs;
 import io.byssus.expressions.ValueShape.Scalar;
-import io.byssus.keys.KeyExpression;
 import io.byssus.model.NamespaceNames;
 import io.byssus.model.Permission;
 import io.byssus.proto.access.v1.Level;
@@ -24,12 +26,6 @@ import java.util.function.UnaryOperator;
 public record NamespaceOrigin(String name) implements Origin {
   /** The first part of the table's name. */
   public static final String DATABASE = "namespace";
-
-  /** The first key column. */
-  public static final String PARTITION_KEY = KeyExpression.PARTITION_KEY;
-
-  /** The second key column. */
-  public static final String SORT_KEY = KeyExpression.SORT_KEY;
 
   /** The column with the record's version, as a decimal string. OpenSearch reserves _version. */
   public static final String VERSION = "_record_version";

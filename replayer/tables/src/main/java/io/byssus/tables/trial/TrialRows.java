@@ -6,6 +6,7 @@ import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.yaml.DefinitionKinds;
 import io.byssus.expressions.JsonValues;
 import io.byssus.expressions.ValueType;
+import io.byssus.keys.KeyExpression;
 import io.byssus.keys.RowKey;
 import io.byssus.model.ByssusException;
 import io.byssus.tables.ChangeSourceSpec;
@@ -14,7 +15,6 @@ import io.byssus.tables.TableInput;
 import io.byssus.tables.flow.RowLookup;
 import io.byssus.tables.flow.RowQuery;
 import io.byssus.tables.flow.TableFlow;
-import io.byssus.tables.namespace.NamespaceOrigin;
 import io.byssus.tables.types.Values;
 import io.grpc.Context;
 import java.io.IOException;
@@ -103,8 +103,8 @@ public final class TrialRows implements AutoCloseable {
   /** A stored result lacks the key columns that its readers add. */
   private static Map<String, Object> withKey(Map<String, Object> fields, RowKey key) {
     Map<String, Object> all = new HashMap<>(fields);
-    all.put(NamespaceOrigin.PARTITION_KEY, RowKey.firstColumn(key.partitionKey()));
-    all.put(NamespaceOrigin.SORT_KEY, key.sortKey());
+    all.put(KeyExpression.PARTITION_KEY, RowKey.firstColumn(key.partitionKey()));
+    all.put(KeyExpression.SORT_KEY, key.sortKey());
     return all;
   }
 

@@ -1,7 +1,7 @@
 package io.byssus.tables.types;
 
-import static io.byssus.tables.namespace.NamespaceOrigin.PARTITION_KEY;
-import static io.byssus.tables.namespace.NamespaceOrigin.SORT_KEY;
+import static io.byssus.keys.KeyExpression.PARTITION_KEY;
+import static io.byssus.keys.KeyExpression.SORT_KEY;
 
 import com.google.common.collect.Maps;
 import io.byssus.expressions.JsonValues;

@@ -1,10 +1,10 @@
 package io.byssus.views.spec;
 
+import io.byssus.keys.KeyExpression;
 import io.byssus.runtime.config.Section;
 import io.byssus.runtime.config.Setting;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.TableKind.Trait;
-import io.byssus.tables.namespace.NamespaceOrigin;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -48,7 +48,7 @@ public record ViewJoin(
   /** The most joins of a view, including nested ones. */
   public static final int MAX_JOINS = 50;
 
-  private static final List<String> USER = List.of(NamespaceOrigin.PARTITION_KEY);
+  private static final List<String> USER = List.of(KeyExpression.PARTITION_KEY);
   private static final Pattern FIELD = Pattern.compile("[a-zA-Z_][a-zA-Z0-9_]*");
   private static final Pattern NOTHING = Pattern.compile("(?!)");
   private static final Pattern COLUMNS = Pattern.compile("[^, ]+( *, *[^, ]+)*");
