@@ -53,8 +53,6 @@ import java.util.function.Consumer;
  * <ul>
  *   <li>{@code NO_STORE} if the call needs an object store and the control plane has none;
  *   <li>{@code FORMAT_NOT_RAISED} if the cluster's upgrade is not finished;
- *   <li>{@code NOT_SUPPORTED} if the dispatcher or the control plane runs a release without
- *       backups;
  *   <li>{@code NOT_FOUND_IN_CLUSTER} if there is no backup with the given number.
  * </ul>
  */
@@ -316,8 +314,7 @@ public final class BackupsClient {
    *
    * @param definitions at least one, as {@code KIND/NAME}, such as {@code View/orders}
    * @throws RefusedException with code {@code DEFINITION_NOT_FOUND}; {@code DEFINITION_FROZEN} if
-   *     one reads from a frozen definition that is not named; {@code NOT_SUPPORTED} if the
-   *     cluster's release can only rebuild all. Nothing is rebuilt in these cases.
+   *     one reads from a frozen definition that is not named. Nothing is rebuilt in these cases.
    */
   public List<String> rebuildDefinitions(List<String> definitions) {
     var method = BackupServiceGrpc.getRebuildNamedDefinitionsMethod();

@@ -59,7 +59,7 @@ public final class StatusClient {
       if (e.code() != ErrorCode.NOT_SUPPORTED) {
         throw e;
       }
-      // The endpoint is a control-plane member, or a dispatcher of an older release.
+      // The endpoint is a control-plane member.
       return StatusCodec.health(checkLocally());
     }
   }
@@ -146,7 +146,7 @@ public final class StatusClient {
 
   /**
    * Returns the active namespaces with their sizes, ordered by the name under which they are read.
-   * Sizes are empty if the endpoint is a control-plane member or runs an older release.
+   * Sizes are empty if the endpoint is a control-plane member.
    */
   public List<NamespaceDescription> namespaceSizes() {
     return Pages.items(

@@ -81,14 +81,6 @@ final class FullDisksTest {
   }
 
   @Test
-  void aServerOfAnEarlierReleaseHasRoom() {
-    seat.hear(report("a").setWritableBytes(0));
-    seat.hear(report("b").setWritableBytes(0));
-    seat.board.heard("b", report("").build(), true);
-    assertEquals(List.of(), refusing());
-  }
-
-  @Test
   void aBurstIsRefusedUntilAReportIncludesIt() {
     seat.hear(report("a").setWritableBytes(4_000));
     seat.full.admit(RULES, PUT);

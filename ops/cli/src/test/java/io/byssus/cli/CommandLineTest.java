@@ -41,12 +41,12 @@ class CommandLineTest {
   }
 
   @Test
-  void theStatusOfAReleaseThatCannotCheckTopicsSaysSoAndStaysWell() {
+  void aStatusThatCannotCheckTopicsOrBackupsReportsThatAndStaysHealthy() {
     assertExit(0, run("admin", "status"));
     assertTrue(
         text().contains("note: the replication of the Kafka topics was not checked"), text());
     assertTrue(text().contains("note: backups were not checked"), text());
-    assertTrue(text().contains("upgrade the control plane"), text());
+    assertTrue(text().contains("check that Kafka is up"), text());
   }
 
   @Test

@@ -1,7 +1,6 @@
 package io.byssus.clustermap.health;
 
 import io.byssus.model.ByssusException;
-import io.byssus.model.ErrorCode;
 import io.byssus.proto.admin.v1.AdminServiceGrpc;
 import io.byssus.proto.admin.v1.BackupFinding;
 import io.byssus.proto.admin.v1.CheckHealthResponse;
@@ -256,10 +255,8 @@ public final class ClusterHealth {
       found(
           Severity.NOTE,
           "the replication of the Kafka topics was not checked: " + e.getMessage(),
-          e.code() == ErrorCode.NOT_SUPPORTED
-              ? "upgrade the control plane and the dispatchers"
-              : "check that Kafka is up; 'byssus admin repair-topics --dry-run' repeats this check"
-                  + " with a longer timeout");
+          "check that Kafka is up; 'byssus admin repair-topics --dry-run' repeats this check"
+              + " with a longer timeout");
       return;
     }
     List<String> names =
@@ -295,17 +292,10 @@ public final class ClusterHealth {
     try {
       status = backups.get();
     } catch (ByssusException e) {
-      if (e.code() == ErrorCode.NOT_SUPPORTED) {
-        found(
-            Severity.NOTE,
-            "backups were not checked: a process runs a release without backups",
-            "upgrade the control plane and the dispatchers");
-      } else {
-        found(
-            Severity.NOTE,
-            "backups were not checked: " + e.getMessage(),
-            "check again with 'byssus status'");
-      }
+      found(
+          Severity.NOTE,
+          "backups were not checked: " + e.getMessage(),
+          "check again with 'byssus status'");
       return Optional.empty();
     }
     for (BackupFinding finding : status.getFindingsList()) {

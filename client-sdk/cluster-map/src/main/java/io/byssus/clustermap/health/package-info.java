@@ -1,2 +1,4 @@
-/** The health check that dispatchers serve, and that the SDK runs against older releases. */
+/**
+ * The health check that dispatchers serve, and that the SDK runs against a control-plane member.
+ */
 package io.byssus.clustermap.health;

@@ -138,8 +138,7 @@ public final class ReplicaBoard {
    * @param first whether this is the stream's first message, which names every replica
    */
   public void heard(String nodeId, WatchReplicasResponse step, boolean first) {
-    // Earlier releases do not name themselves.
-    onReport.accept(step.getNodeId().isEmpty() ? step.toBuilder().setNodeId(nodeId).build() : step);
+    onReport.accept(step);
     Server server = server(nodeId);
     long now = nanoTime.getAsLong();
     Set<Integer> named = new HashSet<>();

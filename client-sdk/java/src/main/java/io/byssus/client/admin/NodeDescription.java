@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param labels from its configuration
  * @param draining whether it is being emptied, or was: it is given no replicas
  * @param unprotected whether it listens beyond loopback without enforcing TLS and permissions
- * @param disk empty if it is down, has no data directory or runs an earlier release
+ * @param disk empty if it is down or has no data directory
  */
 public record NodeDescription(
     String id,

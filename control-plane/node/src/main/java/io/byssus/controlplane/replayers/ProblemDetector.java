@@ -179,7 +179,6 @@ final class ProblemDetector {
     long records = progress.lagRecords();
     List<PartStatus> working = progress.working();
     double rate = working.stream().mapToDouble(PartStatus::getRecordsPerSecond).sum();
-    // A replayer of an earlier release reports no rate.
     return working.stream().allMatch(PartStatus::hasRecordsPerSecond)
             && records > Math.max(MAX_LAG_RECORDS, rate * MAX_LAG_SECONDS)
         ? Optional.of(
