@@ -1,7 +1,6 @@
 package io.byssus.changes.verify;
 
 import com.google.protobuf.ByteString;
-import io.byssus.engine.streams.Keys;
 import io.byssus.engine.verify.Mirror;
 import io.byssus.engine.verify.RowDigest;
 import io.byssus.keys.RowKey;
@@ -114,22 +113,8 @@ final class FollowedTable implements Mirror, AutoCloseable {
   }
 
   @Override
-  public synchronized Keys keys() {
-    Iterator<RowKey> all = List.copyOf(rows.keySet()).iterator();
-    return new Keys() {
-      @Override
-      public boolean hasNext() {
-        return all.hasNext();
-      }
-
-      @Override
-      public RowKey next() {
-        return all.next();
-      }
-
-      @Override
-      public void close() {}
-    };
+  public synchronized Iterator<RowKey> keys() {
+    return List.copyOf(rows.keySet()).iterator();
   }
 
   @Override

@@ -20,7 +20,7 @@ public interface Mirror {
   Map<RowKey, ByteString> read(Collection<RowKey> keys, boolean exact);
 
   /** The keys of all rows, in any order. */
-  Keys keys();
+  Iterator<RowKey> keys();
 
   /** The digest that a row should have here; empty if this mirror cannot store it. */
   Optional<ByteString> expected(SourceRows.Row row);
@@ -28,11 +28,5 @@ public interface Mirror {
   /** See {@link TargetCopy#remover}. */
   default Consumer<Set<RowKey>> remover(Collection<RowKey> keys) {
     return rows -> {};
-  }
-
-  /** Keys that are read while they are taken. */
-  interface Keys extends Iterator<RowKey>, AutoCloseable {
-    @Override
-    void close();
   }
 }

@@ -1,5 +1,6 @@
 package io.byssus.engine.verify;
 
+import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
@@ -14,7 +15,6 @@ import io.byssus.tables.SnapshotRequests;
 import io.byssus.tables.flow.SourceRows;
 import io.byssus.tables.origin.DatabaseException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -117,20 +117,14 @@ public final class TableComparison {
 
   /** Finds what the mirror has and the table has not. */
   private boolean findLeftovers() throws DatabaseException, InterruptedException {
-    try (Mirror.Keys all = mirror.keys()) {
-      List<RowKey> page = new ArrayList<>();
-      while (all.hasNext()) {
-        page.add(all.next());
-        if (page.size() == PAGE || !all.hasNext()) {
-          Set<RowKey> present = new HashSet<>();
-          if (!read(() -> present.addAll(rows.present(page)))) {
-            return false;
-          }
-          page.stream().filter(key -> !present.contains(key)).forEach(suspects::add);
-          page.clear();
-          judgeMany();
-        }
+    for (var pages = Iterators.partition(mirror.keys(), PAGE); pages.hasNext(); ) {
+      List<RowKey> page = pages.next();
+      Set<RowKey> present = new HashSet<>();
+      if (!read(() -> present.addAll(rows.present(page)))) {
+        return false;
       }
+      page.stream().filter(key -> !present.contains(key)).forEach(suspects::add);
+      judgeMany();
     }
     return true;
   }

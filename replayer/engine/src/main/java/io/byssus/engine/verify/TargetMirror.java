@@ -38,25 +38,9 @@ public record TargetMirror(TargetCopy copy, UnaryOperator<ByteString> published)
   }
 
   @Override
-  public Mirror.Keys keys() {
-    Iterator<RowKey> all =
-        Stream.iterate(copy.nextKeys(), page -> !page.isEmpty(), page -> copy.nextKeys())
-            .flatMap(List::stream)
-            .iterator();
-    return new Mirror.Keys() {
-      @Override
-      public boolean hasNext() {
-        return all.hasNext();
-      }
-
-      @Override
-      public RowKey next() {
-        return all.next();
-      }
-
-      // The copy owns the connection.
-      @Override
-      public void close() {}
-    };
+  public Iterator<RowKey> keys() {
+    return Stream.iterate(copy.nextKeys(), page -> !page.isEmpty(), page -> copy.nextKeys())
+        .flatMap(List::stream)
+        .iterator();
   }
 }
