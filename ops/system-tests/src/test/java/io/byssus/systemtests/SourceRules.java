@@ -28,7 +28,8 @@ final class SourceRules {
   enum Mechanism {
     THREAD(
         "creates a thread; use ServiceLoop or Threads",
-        "new Thread\\s*\\(|Executors\\s*\\.\\s*new|new (Scheduled)?ThreadPoolExecutor"),
+        "new Thread\\s*\\(|Thread\\s*\\.\\s*of(Platform|Virtual)|Executors\\s*\\.\\s*new|new"
+            + " (Scheduled)?ThreadPoolExecutor"),
     SLEEP("sleeps; use Await or Backoff", "(Thread|SECONDS)\\s*\\.\\s*sleep\\b"),
     WALL_CLOCK("reads the wall clock; take a Clock", "System\\s*\\.\\s*currentTimeMillis\\b"),
     KAFKA_CLIENT(

@@ -50,6 +50,9 @@ final class MqStatusCommand extends ClientCommand {
 
   @Override
   protected int run(ByssusClient client) {
+    if (ended < 0) {
+      throw usage("--ended must be at least 0, got " + ended);
+    }
     MergeQueueClient target = client.mergeQueue(queue);
     QueueStatus status = target.status();
     print(status);

@@ -107,7 +107,11 @@ final class ConnectorKeeper {
       log.warn(
           "Restarting a failed connector: connector={} reason=\"{}\"",
           step.connector(),
-          worker.status(step.connector()).map(ConnectorStates::of).map(ConnectorStatus::error));
+          worker
+              .status(step.connector())
+              .map(ConnectorStates::of)
+              .map(ConnectorStatus::error)
+              .orElse(""));
     } else {
       log.info(
           "Updating a connector: connector={} step={}",
