@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.common.collect.Sets;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.Consistency;
+import io.byssus.client.Key;
 import io.byssus.client.ReadOptions;
 import io.byssus.client.ScanAll;
 import io.byssus.client.ScanAllCursor;
@@ -18,6 +19,7 @@ import io.byssus.systemtests.TestCluster;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,14 +27,15 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
+import org.awaitility.Awaitility;
 
 /** Reads the state of a running cluster as sets of lines, so that two readings can be compared. */
 final class ClusterSnapshot {
+  private static final int CALLERS_FORMAT = 5;
   private static final ReadOptions LINEARIZABLE =
       ReadOptions.defaults().withConsistency(Consistency.LINEARIZABLE);
 
-  /** Omits the metrics of callers, which exist only while a caller sends a request each second. */
-  private static final Pattern SERIES = Pattern.compile("(?m)^(byssus_(?!caller_)\\w+)\\{(.*)} ");
+  private static final Pattern SERIES = Pattern.compile("(?m)^(byssus_\\w+)\\{(.*)} ");
 
   private static final Pattern LABEL = Pattern.compile("(\\w+)=\"[^\"]*\"");
 
@@ -92,7 +95,25 @@ final class ClusterSnapshot {
   }
 
   /** The exported metrics, one line for each role, metric and label name. */
-  static Set<String> metrics(TestCluster cluster) throws Exception {
+  static Set<String> metrics(TestCluster cluster, ByssusClient client, int format)
+      throws Exception {
+    if (format < CALLERS_FORMAT) {
+      return metrics(cluster);
+    }
+    // The metrics of a caller exist only while it averages a request each second.
+    return Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .until(
+            () -> {
+              for (int i = 0; i < 100; i++) {
+                client.namespace("plain").get(Key.of("absent"));
+              }
+              return metrics(cluster);
+            },
+            lines -> lines.stream().anyMatch(line -> line.contains(" byssus_caller_")));
+  }
+
+  private static Set<String> metrics(TestCluster cluster) throws Exception {
     Set<String> lines = new TreeSet<>();
     for (NodeRole role :
         List.of(NodeRole.CONTROL_PLANE, NodeRole.SERVER, NodeRole.DISPATCHER, NodeRole.REPLAYER)) {

@@ -184,7 +184,7 @@ final class DefinitionsUpgradeTest {
   private void upgradeAndCompare(int format) throws Exception {
     Set<String> identities = ClusterSnapshot.identities(cluster, client);
     Set<String> records = records();
-    Set<String> metrics = ClusterSnapshot.metrics(cluster);
+    Set<String> metrics = ClusterSnapshot.metrics(cluster, client, format);
     QueueStatus queue = client.mergeQueue(Workload.QUEUE).status();
 
     ClusterProcesses processes = cluster.processes();
@@ -222,7 +222,7 @@ final class DefinitionsUpgradeTest {
         Sets.filter(
             ClusterSnapshot.identities(cluster, client),
             line -> identities.contains(line) || !line.matches(NEW_IDENTITY));
-    Set<String> metricsNow = ClusterSnapshot.metrics(cluster);
+    Set<String> metricsNow = ClusterSnapshot.metrics(cluster, client, format);
     assertAll(
         () -> assertSameLines("untouched records", untouched(records), untouched(recordsNow)),
         () -> assertSameLines("identities", identities, identitiesNow),
