@@ -5,6 +5,7 @@ import io.byssus.clustermap.FormatFloor;
 import io.byssus.controlplane.leader.LeaderTask;
 import io.byssus.controlplane.leader.LeaderTerm;
 import io.byssus.controlplane.members.ReleaseSurvey.Release;
+import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.Formats;
@@ -19,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Raises the cluster's format after an upgrade: when an operator says so, or by itself when every
- * process has known the higher format for long enough. A cluster without namespaces has nothing to
- * go back for, so its format is raised at once. So is a format below {@link
+ * Raises the cluster's format after an upgrade: on an operator's request, or once every process has
+ * supported the higher format for long enough. A cluster without namespaces and definitions has no
+ * data that a downgrade must preserve, so its format is raised at once. So is a format below {@link
  * Formats#OLDEST_RUNNING}, once no process of an earlier release runs.
  */
 public final class UpgradeTask implements LeaderTask {
@@ -50,7 +51,7 @@ public final class UpgradeTask implements LeaderTask {
 
   @Override
   public List<Loop> loops() {
-    return List.of(new Loop("upgrade-loop", PAUSE, PAUSE, state -> step(state.image())));
+    return List.of(new Loop("upgrade-loop", PAUSE, PAUSE, this::step));
   }
 
   @Override
@@ -59,7 +60,8 @@ public final class UpgradeTask implements LeaderTask {
   }
 
   /** Raises the format if that is due. */
-  private void step(ClusterImage image) {
+  private void step(ControlPlaneState state) {
+    ClusterImage image = state.image();
     if (FormatFloor.excludes(image)) {
       raiseFromBelowFloor(image);
       return;
@@ -78,7 +80,8 @@ public final class UpgradeTask implements LeaderTask {
     boolean noticed = completeSinceNanos.isEmpty();
     long since = completeSinceNanos.orElse(now);
     completeSinceNanos = OptionalLong.of(since);
-    if (image.namespaces().isEmpty() || now - since >= finishAfter.toNanos()) {
+    boolean empty = image.namespaces().isEmpty() && state.definitions().all().isEmpty();
+    if (empty || now - since >= finishAfter.toNanos()) {
       finish();
     } else if (noticed) {
       log.info(
@@ -91,17 +94,20 @@ public final class UpgradeTask implements LeaderTask {
   }
 
   /** A process that is down is no obstacle: it is refused if it returns with the old release. */
+  private static String obstaclesBelowFloor(List<Release> releases) {
+    return releases.stream()
+        .filter(release -> release.up() && release.lowestFormat() < Formats.HIGHEST)
+        .map(
+            release ->
+                release.id()
+                    + (release.format().isPresent()
+                        ? " runs an earlier release"
+                        : " has not reported its release"))
+        .collect(Collectors.joining(", "));
+  }
+
   private void raiseFromBelowFloor(ClusterImage image) {
-    String obstacles =
-        survey.releases(image).stream()
-            .filter(release -> release.up() && release.lowestFormat() < Formats.HIGHEST)
-            .map(
-                release ->
-                    release.id()
-                        + (release.format().isPresent()
-                            ? " runs an earlier release"
-                            : " has not reported its release"))
-            .collect(Collectors.joining(", "));
+    String obstacles = obstaclesBelowFloor(survey.releases(image));
     if (obstacles.isEmpty()) {
       raise(image, Formats.HIGHEST);
     } else if (!obstacles.equals(loggedObstacles)) {
@@ -123,6 +129,17 @@ public final class UpgradeTask implements LeaderTask {
   public FinishUpgradeResponse finish() {
     ClusterImage before = term.state().image();
     List<Release> releases = survey.releases(before);
+    if (FormatFloor.excludes(before)) {
+      String obstacles = obstaclesBelowFloor(releases);
+      if (!obstacles.isEmpty()) {
+        throw new ByssusException(
+            ErrorCode.FORMAT_NOT_RAISED,
+            ("the cluster has format %d, and upgrades only with a full stop: %s. Stop every process"
+                    + " of the old release; the format is then raised automatically")
+                .formatted(before.format(), obstacles));
+      }
+      return raise(before, Formats.HIGHEST);
+    }
     int common = ReleaseSurvey.lowest(releases);
     if (common <= before.format() && before.format() < Formats.HIGHEST) {
       throw new ByssusException(

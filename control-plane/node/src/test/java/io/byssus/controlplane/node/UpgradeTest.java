@@ -14,8 +14,10 @@ import io.byssus.proto.admin.v1.FinishUpgradeRequest;
 import io.byssus.proto.admin.v1.FinishUpgradeResponse;
 import io.byssus.proto.admin.v1.NamespaceSpec;
 import io.byssus.proto.internal.v1.ControlCommand;
+import io.byssus.proto.internal.v1.DefinitionText;
 import io.byssus.proto.internal.v1.InitClusterCommand;
 import io.byssus.proto.internal.v1.Node;
+import io.byssus.proto.internal.v1.StoreDefinitionsCommand;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -40,6 +42,12 @@ final class UpgradeTest {
   private GroupSteps steps;
 
   private void start(int format, Duration finishAfter) throws Exception {
+    startEmpty(format, finishAfter);
+    NamespaceSpec spec = NamespaceSpec.newBuilder().setName("a").build();
+    steps.admin(s -> s.createNamespace(CreateNamespaceRequest.newBuilder().setSpec(spec).build()));
+  }
+
+  private void startEmpty(int format, Duration finishAfter) throws Exception {
     Duration lease = Duration.ofMinutes(4);
     group =
         new TestGroup(directory, 3, "127.0.0.1:1", lease, lease)
@@ -64,8 +72,6 @@ final class UpgradeTest {
                 .build())
         .get(10, TimeUnit.SECONDS)
         .accepted();
-    NamespaceSpec spec = NamespaceSpec.newBuilder().setName("a").build();
-    steps.admin(s -> s.createNamespace(CreateNamespaceRequest.newBuilder().setSpec(spec).build()));
   }
 
   @AfterEach
@@ -118,6 +124,8 @@ final class UpgradeTest {
           .during(Duration.ofSeconds(5))
           .atMost(Duration.ofSeconds(30))
           .until(() -> node.refusal().orElse("").contains("Stop every process of the old release"));
+      ByssusException refused = assertThrows(ByssusException.class, this::finish);
+      assertTrue(refused.getMessage().contains("s1 runs an earlier release"), refused.getMessage());
       assertEquals(format, steps.leaderImage().format());
       assertEquals(0, node.current().revision());
 
@@ -129,6 +137,29 @@ final class UpgradeTest {
       assertEquals(Formats.HIGHEST, first.format());
       assertTrue(first.namespace("a").isPresent());
     }
+  }
+
+  @Test
+  void aClusterWithOnlyDefinitionsKeepsItsWayBack() throws Exception {
+    startEmpty(Formats.OLDEST_RUNNING, Duration.ofHours(1));
+    var source = DefinitionText.newBuilder().setKind("ChangeSource").setName("shop").setYaml("a");
+    group
+        .node(group.awaitLeader())
+        .group()
+        .propose(
+            ControlCommand.newBuilder()
+                .setFormatVersion(Formats.OLDEST_RUNNING)
+                .setStoreDefinitions(StoreDefinitionsCommand.newBuilder().addDefinitions(source))
+                .build())
+        .get(10, TimeUnit.SECONDS)
+        .accepted();
+    steps.register(NODE, Formats.HIGHEST);
+
+    Awaitility.await()
+        .during(Duration.ofSeconds(5))
+        .atMost(Duration.ofSeconds(30))
+        .until(() -> steps.leaderImage().format() == Formats.OLDEST_RUNNING);
+    assertEquals(Formats.HIGHEST, finish().getFormat());
   }
 
   @Test
