@@ -75,10 +75,14 @@ public record AtomicityDecider(
     }
   }
 
-  /** The decision of the serving generation, unless its definition has set the mode. */
+  /**
+   * The decision of the serving generation, unless its definition has set the mode. A frozen one
+   * without a stored plan may have lost its decision with its topics.
+   */
   private Optional<Decision> predecessor() {
     return context
         .predecessor(generation.definition(), generation.number())
+        .filter(one -> one.stored().hasPlan() || !one.frozen())
         .filter(
             one ->
                 one.spec() instanceof EventSpec old

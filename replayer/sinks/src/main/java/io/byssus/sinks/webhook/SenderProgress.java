@@ -1,7 +1,6 @@
 package io.byssus.sinks.webhook;
 
 import com.google.common.base.Suppliers;
-import io.byssus.definitions.family.WorkTopics;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.sinks.delivery.Cursor;
 import io.byssus.tables.TableGeneration;
@@ -16,14 +15,6 @@ import org.apache.kafka.common.TopicPartition;
 
 /** What the sending group of a generation has committed, on all replayers. */
 record SenderProgress(SenderPlan plan) {
-  /** Adds the sender's topics. */
-  void addTo(WorkTopics work) {
-    WebhookNames names = plan.names();
-    work.watch(names.changes(plan.generation())).read(plan.group(), plan.replays());
-    if (plan.spec().store()) {
-      work.read(names.application(plan.generation()), names.resultTopic(plan.generation()));
-    }
-  }
 
   /** Whether every partition has finished its handover, and has sent all changes. */
   boolean isFinished(Topics topics) {

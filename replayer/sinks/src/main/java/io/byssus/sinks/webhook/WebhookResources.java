@@ -1,6 +1,7 @@
 package io.byssus.sinks.webhook;
 
 import io.byssus.client.admin.NamespaceSettings;
+import io.byssus.definitions.family.WorkTopics;
 import io.byssus.engine.GenerationResources;
 import io.byssus.engine.feed.NamespaceTarget;
 import io.byssus.engine.feed.ResultTopics;
@@ -67,6 +68,15 @@ record WebhookResources(WebhookNames names, boolean store) {
         List.of(
             new Stage(
                 names.application(number), Topics.partitions(results, WebhookNames.PARTITIONS))));
+  }
+
+  /** Adds the topics that wake a generation's sender. */
+  static void addWorkTopics(SenderPlan plan, WorkTopics work) {
+    WebhookNames names = plan.names();
+    work.watch(names.changes(plan.generation())).read(plan.group(), plan.replays());
+    if (plan.spec().store()) {
+      work.read(names.application(plan.generation()), names.resultTopic(plan.generation()));
+    }
   }
 
   private static TopicSpec replays(String group) {

@@ -308,7 +308,8 @@ public final class WebhookRun implements GenerationRun {
           .setState(problem.isEmpty() ? PartStatus.State.WAITING : PartStatus.State.FAILING);
     }
     if (!format.problem().isEmpty()) {
-      part.addWarnings("a field of 'body' was null, because it failed: " + format.problem());
+      part.addWarnings(
+          "a field of 'body' is an error value, because it failed: " + format.problem());
     }
     if (roundsTotals) {
       part.addWarnings(
@@ -328,7 +329,7 @@ public final class WebhookRun implements GenerationRun {
   public Optional<WorkTopics> workTopics(Topics topics) {
     WorkTopics work = tracker.addTo(new WorkTopics());
     Optional<SenderLoop> sending = sender;
-    sending.ifPresent(running -> running.progress().addTo(work));
+    sending.ifPresent(running -> WebhookResources.addWorkTopics(running.progress().plan(), work));
     boolean sends = spec.store() || state == GenerationState.SERVING;
     return Optional.of(work).filter(any -> loaded && sends == sending.isPresent());
   }

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.kafka.common.KafkaException;
 
 /**
  * Builds the plan of a generation that an earlier release began. Those releases stored each
@@ -29,17 +30,17 @@ public record ReleasedPlans(String cluster, KafkaClients kafka, Topics topics, L
    * stored for it. A frozen one may have lost its topics, and then has the default decisions.
    */
   public boolean hasBegun(TableGeneration generation) {
-    return switch (generation.definition().kind()) {
-      // A view's types follow from its layout, so stored types must keep that.
-      case TableInput.VIEW ->
-          generation.state() == GenerationState.SERVING
-              || generation.frozen()
-              || StoredTypes.of(generation.stored()).isPresent()
-              || exists(generation, "results." + generation.definition().name());
-      case TableInput.SINK -> exists(generation, "changes");
-      default ->
-          generation.frozen() || exists(generation, "results." + generation.definition().name());
-    };
+    String results = "results." + generation.definition().name();
+    return generation.frozen()
+        || generation.state() == GenerationState.SERVING
+        || generation.state() == GenerationState.KEPT
+        || switch (generation.definition().kind()) {
+          // A view's types follow from its layout, so stored types must keep that.
+          case TableInput.VIEW ->
+              StoredTypes.of(generation.stored()).isPresent() || exists(generation, results);
+          case TableInput.SINK -> exists(generation, "changes");
+          default -> exists(generation, results);
+        };
   }
 
   /** The plan of a generation that {@link #hasBegun}; empty if a webhook has no series yet. */
@@ -74,8 +75,12 @@ public record ReleasedPlans(String cluster, KafkaClients kafka, Topics topics, L
   }
 
   private GenerationPlan signal(TableGeneration generation, Optional<StoredTypes> types) {
-    // One request, because brokers can differ in which new topics they report.
+    // A broker that reports the results also reports the decisions, which were created earlier.
     Set<String> existing = topics.names();
+    String results = topic(generation, "results." + generation.definition().name());
+    if (generation.building() && !generation.frozen() && !existing.contains(results)) {
+      throw new KafkaException("not every broker reports the new topic " + results + " yet");
+    }
     Map<String, Object> decisions = new HashMap<>();
     Optional<Map<String, Object>> retraction = decision(generation, "retraction", existing);
     if (retraction.isEmpty()
