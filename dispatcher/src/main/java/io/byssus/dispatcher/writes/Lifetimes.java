@@ -18,10 +18,12 @@ final class Lifetimes {
 
   /**
    * Whether a shard clock that steps forward after a write could end or forget anything of it: a
-   * record with a time to live, or a deletion that is remembered for a time.
+   * record with a time to live, a deletion that is remembered for a time, or a retained change. The
+   * shard clock is also the time of that change.
    */
   static boolean any(Write write, NamespaceRules rules) {
     return rules.getConflictRule() != ConflictRule.LOG_ORDER
+        || rules.getChangeRetentionMs() != 0
         || write.getOperationsList().stream()
             .anyMatch(
                 operation ->

@@ -91,7 +91,7 @@ final class LogAppender {
       return new ByssusException(
           ErrorCode.LOG_UNAVAILABLE,
           "this dispatcher has just started, or the cluster's clocks were set forward;"
-              + " retry in 2 s, when it will accept records with a TTL");
+              + " retry in 2 s, when it will accept writes that depend on the time");
     }
     Throwable refusal = askForTime(shard).handle((offset, failure) -> failure).getNow(null);
     if (refusal != null && WriteAnswers.error(refusal).code() != ErrorCode.INDETERMINATE) {
